@@ -128,3 +128,19 @@ test('the notice of its members covers a composite', () => {
   expect(planAnnouncements([composite, ...some(3)], scene).quietly).toEqual([]);
   expect(planAnnouncements([composite], { ...scene, notifiedAtMs: NOW }).quietly).toEqual([]);
 });
+
+test.each<[string, UnknownMonitor[], Partial<Scene>, number]>([
+  ['its agents say why', some(1, PLUGIN), {}, 1],
+  ['its agents are silent', some(1), {}, 1],
+  ['its private region is silent', some(1, { atSite: { regions: ['lab'], quorum: 'any' } }), {}, 1],
+  ['the agents have just started', some(1), { isSettling: true }, 0],
+  ['it has only just been written', some(1, { seenAtMs: NOW - 5_000 }), {}, 0],
+  ['a notice covers it', some(3), {}, 0],
+])('a new monitor without a verdict warns once: %s', (_, monitors, scene, count) => {
+  const calm = { isHalf: false, notifiedAtMs: null, blindSinceMs: null, isSettling: false };
+  const { named, quietly } = planAnnouncements(
+    monitors.map((one) => ({ ...one, hadVerdict: false })),
+    { nowMs: NOW, ...calm, ...scene },
+  );
+  expect([named.length, quietly.length]).toEqual([0, count]);
+});

@@ -3,7 +3,7 @@
  *
  *     new      -- many share its cause, or a notice explains it ---> together   one notice for all channels
  *     new      -- it had a verdict, and HOLD_MS has passed --------> named      a warning to its own channels
- *     new      -- it never had one, and its agents say why --------> quietly    the same, but nobody is paged
+ *     new      -- it never had one, and HOLD_MS has passed --------> quietly    the same, but nobody is paged
  *     together -- its agents give another reason ------------------> new
  *     any      -- it has a verdict again --------------------------> (forgotten)
  *
@@ -74,7 +74,6 @@ export function planAnnouncements(unknown: readonly UnknownMonitor[], scene: Sce
   const fresh = all.filter(({ announced }) => announced === null);
   const isApart = ({ atSite }: UnknownMonitor) => Boolean(atSite) && scene.blindSinceMs === null;
   const shared = fresh.filter((one) => !isApart(one));
-  const apart = fresh.filter((one) => isApart(one) && one.cause !== null && isDue(one, scene));
   const causes = new Set(shared.flatMap(({ cause }) => cause ?? []));
   const plans = [...causes].map((cause) => {
     const same = shared.filter((one) => one.cause === cause);
@@ -88,11 +87,11 @@ export function planAnnouncements(unknown: readonly UnknownMonitor[], scene: Sce
   const unread = joined.length === 0 ? [] : shared.filter(({ cause }) => cause === null);
   const covered = [...joined, ...unread, ...before];
   const isRenewed = plans.some((plan) => plan.isNewFault);
+  const apart = fresh.filter((one) => isApart(one) && one.cause !== null);
+  const due = [...plans.flatMap((plan) => plan.alone), ...apart].filter((one) => isDue(one, scene));
   return {
-    named: [...plans.flatMap((plan) => plan.named), ...apart].map(({ id }) => id),
-    quietly: fresh
-      .filter((one) => isNeverChecked(one, scene) && !isCovered(one))
-      .map(({ id }) => id),
+    named: due.filter(({ hadVerdict }) => hadVerdict).map(({ id }) => id),
+    quietly: due.filter((one) => !one.hadVerdict && !isCovered(one)).map(({ id }) => id),
     together: [...joined, ...unread].map(({ id }) => id),
     covered,
     notices: unknownNotices(covered.length, { isSettling: scene.isSettling, isRenewed }),
@@ -107,16 +106,10 @@ function isLastingRefusal(monitor: UnknownMonitor): boolean {
   return hadVerdict && lastRoundAtMs - seenAtMs >= holdMs;
 }
 
-const isDue = (
-  { hadVerdict, seenAtMs }: UnknownMonitor,
-  { nowMs, isSettling }: Pick<Scene, 'nowMs' | 'isSettling'>,
-): boolean => hadVerdict && !isSettling && nowMs - seenAtMs >= HOLD_MS;
-
-function isNeverChecked(
-  { hadVerdict, cause, seenAtMs }: UnknownMonitor,
-  { nowMs }: Scene,
-): boolean {
-  return !hadVerdict && cause !== null && cause !== OUR_FAULT && nowMs - seenAtMs >= HOLD_MS;
+/** A start does not explain why agents refuse a monitor that has never had a verdict. */
+function isDue({ hadVerdict, cause, seenAtMs }: UnknownMonitor, scene: Scene): boolean {
+  const mayPass = scene.isSettling && (hadVerdict || cause === OUR_FAULT);
+  return !mayPass && scene.nowMs - seenAtMs >= HOLD_MS;
 }
 
 function planCause(
@@ -135,15 +128,11 @@ function planCause(
   const counted = monitors.filter(({ hadVerdict }) => isOurs || hadVerdict);
   const [late, others] = [counted.filter(isLate), counted.filter((one) => !isLate(one))];
   const least = isExplained ? 1 : !isOurs ? MANY.other : isHalf ? 2 : MANY.ours;
-  if (others.length < least) {
-    return {
-      together: late,
-      named: others.filter((one) => isDue(one, { nowMs, isSettling })),
-      isNewFault: false,
-    };
-  }
+  const uncounted = isOurs ? [] : monitors.filter(({ hadVerdict }) => !hadVerdict);
+  if (others.length < least)
+    return { together: late, alone: [...others, ...uncounted], isNewFault: false };
   const mustWait = notifiedAtMs !== null && (isSettling || nowMs - notifiedAtMs < REPEAT_AFTER_MS);
-  return { together: mustWait ? late : counted, named: [], isNewFault: !mustWait };
+  return { together: mustWait ? late : counted, alone: uncounted, isNewFault: !mustWait };
 }
 
 /**
