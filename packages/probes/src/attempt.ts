@@ -3,6 +3,7 @@ import { decodeAssertion, type CheckDefinition, type Failure } from '@trustmonit
 import { judge, judgeWarnLines } from './assertions/evaluate-all.ts';
 import { toFailure } from './failure.ts';
 import { unlessTurnedAway } from './http/turned-away.ts';
+import { warnOfUnsupportedKeys } from './net/browser-keys.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { warnOfRevocations } from './revocation/revocation.ts';
 import { Run } from './run.ts';
@@ -24,6 +25,7 @@ export async function attempt(
     run.close();
     isAnswered = true;
     if (run.handshakes.length > 0) await warnOfRevocations(run);
+    if (check.type === 'http') warnOfUnsupportedKeys(run);
     const lines = [...check.assertions, ...(context.warn ?? [])].map(decodeAssertion);
     if (lines.some(({ subject }) => subject === 'text')) {
       run.document.wordsOf = (await import('./html/page.ts')).wordsOf;

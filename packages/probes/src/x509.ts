@@ -8,6 +8,8 @@ export interface Issued {
   readonly subject: string;
   readonly certificate: Buffer;
   readonly issuer: Buffer;
+  /** The kind of its key, if browsers cannot use that. */
+  readonly unsupportedKey?: string | undefined;
 }
 
 /** What the issuer says of a certificate. */

@@ -24,7 +24,11 @@ import { compileSchema, type JSONValue, matches, select } from '../engines.ts';
 const MAX_ACTUAL_CHARS = 100_000;
 
 /** These raise a warning of the monitor, and `warnings == 0` must not make an outage of that. */
-const UNCOUNTED: ReadonlySet<string> = new Set(['server_impaired', 'text_differs']);
+const UNCOUNTED: ReadonlySet<string> = new Set([
+  'server_impaired',
+  'text_differs',
+  'cert_key_unsupported',
+]);
 
 export const listCountedWarnings = ({ warnings }: Run): Warning[] =>
   warnings.filter(({ code }) => !UNCOUNTED.has(code));

@@ -9,6 +9,7 @@ import { formatTimestamp, type Observation } from '@trustmonitor/protocol';
 import { BoundedCache } from '../cache.ts';
 import type { Issued } from '../x509.ts';
 import { MAX_CERTIFICATES, readChain, readFingerprint, readLinks } from './sent-chain.ts';
+import { findUnsupportedKey } from './browser-keys.ts';
 import type { TlsProfile } from './tls-profile.ts';
 import { issuerAmong, type TrustAnchors } from './trust-anchors.ts';
 
@@ -116,7 +117,14 @@ function readPeer(
 
 function pairWithIssuer(leaf: X509Certificate, issuer: X509Certificate): Issued {
   const subject = nameIn(leaf.subject) || (leaf.subjectAltName ?? '').slice(0, 100);
-  return { sha256: leaf.fingerprint256, subject, certificate: leaf.raw, issuer: issuer.raw };
+  const unsupportedKey = findUnsupportedKey(leaf);
+  return {
+    sha256: leaf.fingerprint256,
+    subject,
+    certificate: leaf.raw,
+    issuer: issuer.raw,
+    unsupportedKey,
+  };
 }
 
 /** Like OpenSSL, prefers trusted certificates to those sent (X509_V_FLAG_TRUSTED_FIRST). */

@@ -6,13 +6,17 @@
  *     suspected -- shown by enough rounds, for long enough ---> open
  *     open      -- its regions answer without it, repeatedly -> none
  *
- * Steady rounds ask one region in turn, so a round of another region says little about a problem.
+ * Steady rounds ask one region in turn, so a round of another region says little about a problem. The same goes for
+ * a round at another address of the name.
  */
-import { cleanText, isPartlyUp } from '@trustmonitor/protocol';
+import { cleanText, HOUR_MS, isPartlyUp } from '@trustmonitor/protocol';
 import type { Judgement, WarningDetails, SeenRound, WarningKind } from './kind.ts';
 
 /** A stored suspicion is dropped if checks resume this long after it could have opened. */
 const STALE_MS = 600_000;
+/** If every second answer has the problem, so many in a row lack it once in 4,000 times. */
+const ROLLOUT_ROUNDS = 12;
+const ROLLOUT_MS = HOUR_MS;
 
 export interface Suspect {
   readonly problem: WarningDetails;
@@ -22,6 +26,10 @@ export interface Suspect {
   /** Rounds since it was last shown, and those of them in which one of its regions answered. */
   readonly unseenRounds: number;
   readonly clearRounds: number;
+  /** When it was last shown, and the addresses that answered then. */
+  readonly shown?: { readonly atMs: number; readonly addresses: readonly string[] };
+  /** It was shown again after a clear round, while it was open. */
+  readonly hasReturned?: boolean;
 }
 
 export type Suspects = readonly Suspect[];
@@ -33,8 +41,10 @@ export interface Patience {
   readonly opensAfterMs?: number;
   /** Default: 2. */
   readonly endsAfterRounds?: number;
-  /** Any address may have the problem, so it does not end while one of them fails. */
+  /** Any address may have the problem, so it does not end while one of them fails, or only others answer. */
   readonly isOfAnyAddress?: true;
+  /** Its fix may reach the servers behind an address one by one, so that answers have it and lack it in turn. */
+  readonly isRolledOut?: true;
 }
 
 interface Lasting extends Pick<WarningKind, 'name' | 'route' | 'appliesTo'>, Patience {
@@ -70,8 +80,6 @@ export function judgeLasting(
   if (shown === undefined) return { memory };
   if (memory === undefined && shown.length + seen.open.length === 0) return {};
   const before = suspectsBefore(seen, memory ?? []);
-  const isUnseen =
-    patience.isOfAnyAddress && seen.results.some((one) => isPartlyUp(one, seen.monitor.check));
   const suspects = [
     ...shown.map((problem) => {
       const known = before.find((one) => one.problem.subject === problem.subject);
@@ -80,13 +88,28 @@ export function judgeLasting(
     ...before
       .filter(({ problem }) => !shown.some(({ subject }) => subject === problem.subject))
       .flatMap((suspect) =>
-        isUnseen && suspect.isOpen ? suspect : notShown(suspect, seen, patience),
+        patience.isOfAnyAddress && isUnseen(suspect, seen)
+          ? suspect
+          : notShown(suspect, seen, patience),
       ),
   ];
   return {
     memory: suspects.length === 0 ? undefined : suspects,
     problems: suspects.filter(({ isOpen }) => isOpen).map(({ problem }) => problem),
   };
+}
+
+/** Whether the round may have missed the address that has the problem. */
+function isUnseen({ isOpen, shown }: Suspect, { results, monitor }: SeenRound): boolean {
+  if (monitor.check.addresses === 'all')
+    return isOpen && results.some((one) => isPartlyUp(one, monitor.check));
+  const hasIt = (address: string | null): boolean =>
+    address !== null && shown?.addresses.includes(address) === true;
+  const responses = results.flatMap(({ response }) => response ?? []);
+  return (
+    responses.some(({ addresses }) => addresses.some(hasIt)) &&
+    !responses.some(({ address }) => hasIt(address))
+  );
 }
 
 function suspectsBefore({ open, round, monitor, limitMs }: SeenRound, memory: Suspects): Suspects {
@@ -109,12 +132,15 @@ function begun(problem: WarningDetails, sinceMs: number): Suspect {
 function shownAgain(
   known: Suspect,
   problem: WarningDetails,
-  { round, limitMs }: SeenRound,
+  { round, limitMs, results }: SeenRound,
   { opensAfterRounds = 2, opensAfterMs = limitMs }: Patience,
 ): Suspect {
   const shownRounds = known.shownRounds + 1;
   const hasLasted = round.closedAt - known.sinceMs >= opensAfterMs;
   const regions = new Set([...(known.problem.regions ?? []), ...(problem.regions ?? [])]);
+  const addresses = results.flatMap(({ region, response }) =>
+    problem.regions?.includes(region) ? (response?.address ?? []) : [],
+  );
   return {
     problem: { ...problem, regions: [...regions].toSorted() },
     sinceMs: known.sinceMs,
@@ -122,13 +148,15 @@ function shownAgain(
     isOpen: known.isOpen || (hasLasted && shownRounds >= opensAfterRounds),
     unseenRounds: 0,
     clearRounds: 0,
+    shown: { atMs: round.closedAt, addresses },
+    hasReturned: known.hasReturned === true || known.clearRounds > 0,
   };
 }
 
 function notShown(
   suspect: Suspect,
   { round }: SeenRound,
-  { endsAfterRounds = 2 }: Patience,
+  { endsAfterRounds = 2, isRolledOut }: Patience,
 ): Suspect[] {
   const { regions = [] } = suspect.problem;
   const hasAnswered =
@@ -136,7 +164,10 @@ function notShown(
     round.votes.some(({ region, vote }) => vote !== 'abstain' && regions.includes(region));
   const clearRounds = suspect.clearRounds + Number(hasAnswered);
   const unseenRounds = suspect.unseenRounds + 1;
-  const needed = suspect.isOpen ? endsAfterRounds : 1;
+  const awayMs = round.closedAt - (suspect.shown?.atMs ?? suspect.sinceMs);
+  const rolloutRounds = suspect.hasReturned ? Infinity : ROLLOUT_ROUNDS;
+  const toEnd = isRolledOut && awayMs < ROLLOUT_MS ? rolloutRounds : endsAfterRounds;
+  const needed = suspect.isOpen ? toEnd : 1;
   // Its regions may have been drained or removed.
   const isOver = clearRounds >= needed || unseenRounds > needed * round.members.length;
   return isOver ? [] : [{ ...suspect, clearRounds, unseenRounds }];

@@ -1,77 +1,9 @@
 /** What each kind of warning makes of a monitor's rounds, in simulated time. */
-import {
-  DAY_MS,
-  completeMonitor,
-  type MonitorInput,
-  type ResultV2,
-  type Verdict,
-} from '@trustmonitor/protocol';
-import { initialState } from '@trustmonitor/quorum';
-import { emptyObservation } from '../../../../probes/src/observation.ts';
+import { DAY_MS, type MonitorInput } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
+import { emptyObservation } from '../../../../probes/src/observation.ts';
 import { newRoundId } from '../../../src/core/rounds/round-id.ts';
-import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
-import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
-import { WARNING_KINDS } from '../../../src/alerting/warnings/kinds/index.ts';
-import { resultBy } from '../../support/hand-agent.ts';
-
-const T0 = Date.parse('2026-01-07T12:00:00Z');
-const REGIONS = ['ap', 'eu', 'us'];
-const iso = (ms: number): string => new Date(ms).toISOString();
-type Answer = Partial<ResultV2>;
-
-/** One monitor whose regions take turns. `play` returns each change of its open problems. */
-function watch(name: string, input: Partial<MonitorInput> = {}) {
-  const kind = WARNING_KINDS.find((one) => one.name === name)!;
-  const monitor = completeMonitor({ name: 'Shop', url: 'https://shop.example/app', ...input });
-  const state = initialState(1, buildEngineConfig(monitor));
-  const members = REGIONS.map((region) => ({ region, group: region }));
-  let known: Known = {};
-  let atMs = T0;
-  let turn = 0;
-  const seenOf = (answer: (region: string) => Answer, verdict: Verdict) => {
-    const region = REGIONS[turn++ % 3]!;
-    const id = newRoundId(atMs);
-    const base = resultBy({ agent: region, region }, {
-      monitor: 'shop',
-      round: id,
-      check: { digest: '' },
-    } as never);
-    const result: ResultV2 = { ...base, v: 2, warnings: [], timeoutMs: 1, ...answer(region) };
-    const votes = [{ agent: region, region, vote: result.outcome, slow: verdict === 'degraded' }];
-    const times = { openedAt: atMs, closedAt: atMs };
-    const round = { id, ...times, verdict, required: 2, members, votes, phase: 'primary' } as const;
-    return { monitor, state, round, results: [result] };
-  };
-  return {
-    reasons: () => known.open?.map(({ reason }) => reason),
-    restart(afterMs = 0) {
-      const stored = JSON.stringify(kind.stored?.(known.memory) ?? null);
-      known = { open: known.open ?? [], memory: JSON.parse(stored) ?? undefined };
-      atMs += afterMs;
-    },
-    play(
-      rounds: number,
-      answer: Answer | ((region: string) => Answer),
-      { verdict = 'up', everyMs = 30_000 }: { verdict?: Verdict; everyMs?: number } = {},
-    ) {
-      const changes: string[] = [];
-      const identity = () =>
-        (known.open ?? []).map((one) => `${one.subject} ${one.stage ?? 0}`).join();
-      for (let i = 0; i < rounds; i++, atMs += everyMs) {
-        const before = identity();
-        known = judgeRound(
-          kind,
-          seenOf(typeof answer === 'function' ? answer : () => answer, verdict),
-          known,
-        );
-        if (identity() !== before)
-          changes.push(known.open?.map(({ summary }) => summary).join() || 'resolved');
-      }
-      return changes;
-    },
-  };
-}
+import { REGIONS, T0, iso, watch, type Answer } from '../../support/warning-rounds.ts';
 
 describe('dnssec', () => {
   const zone = { type: 'dnssec', host: 'shop.example', url: undefined } as unknown as MonitorInput;
@@ -107,94 +39,34 @@ describe('dnssec', () => {
   });
 });
 
-describe('certificate', () => {
-  const served = (sha256: string, leftDays: number, lifeDays?: number): Answer => {
-    const until = iso(T0 + leftDays * DAY_MS);
-    const from = [iso(T0 + (leftDays - (lifeDays ?? 0)) * DAY_MS)];
-    const values = { sha256: [sha256], name: ['shop.example'], from, until: [until] };
-    return {
-      response: { ...emptyObservation(), certificates: [{ sha256, notAfter: until }] },
-      ...(lifeDays !== undefined && { findings: [{ code: 'cert_validity', detail: '', values }] }),
-    };
-  };
+describe('intermittent', () => {
+  const failure = { class: 'server_error', attribution: 'target', detail: '502' } as const;
+  const DOWN: Answer = { outcome: 'down', failure };
+  const minutely = { everyMs: 60_000 };
 
-  test.each([
-    [365, 21.5, false],
-    [365, 20.5, true],
-    [90, 20.5, true],
-    [45, 15, false],
-    [45, 11, true],
-    [6, 2, false],
-    [6, 1.4, true],
-    // Agents before 0.3.0 report no lifetime.
-    [undefined, 15, false],
-    [undefined, 11, true],
-    [undefined, 2, false],
-  ])('of %s days with %s left: %s', (lifeDays, leftDays, isWarned) => {
-    expect(watch('certificate').play(5, served('a', leftDays, lifeDays))).toHaveLength(
-      Number(isWarned),
-    );
+  /** The engine's score stays above 0 throughout, as it does for 46 votes. */
+  function recover() {
+    const shop = watch('intermittent');
+    shop.setState({ intermittent: { score: 46, on: true, failing: [] } });
+    expect([...shop.play(2, DOWN), ...shop.play(1, {})]).toEqual(['Shop fails intermittently']);
+    shop.setState({ incident: { id: newRoundId(T0), kind: 'down', openedAt: T0 } });
+    expect(shop.play(20, DOWN, { verdict: 'down' })).toEqual([]);
+    shop.setState({ incident: null });
+    return shop;
+  }
+
+  test.each([false, true])('ends before the hold of its incident does; restart: %s', (restarts) => {
+    const shop = recover();
+    if (restarts) shop.restart();
+    expect(shop.play(7, {}, minutely)).toEqual(['resolved']);
+    expect([...shop.play(1, DOWN), ...shop.play(30, {}, minutely)]).toEqual([]);
   });
 
-  test('of the monitor itself is called a client certificate', () => {
-    const findings = served('a', 10.5, 90).findings!.map((one) => ({
-      ...one,
-      values: { ...one.values, role: ['client'] },
-    }));
-    expect(watch('certificate').play(5, { findings })).toEqual([
-      'The client certificate of shop.example expires in 10 days',
-    ]);
-  });
-
-  test('names the addresses that serve it, and stays open whichever of them answers', () => {
-    const findings = served('a', 2.5, 90).findings!.map((one) => ({
-      ...one,
-      values: { ...one.values, addresses: ['192.0.2.2', '192.0.2.3'] },
-    }));
-    const shop = watch('certificate');
-    expect(shop.play(9, (region) => ({ ...served(region, 80), findings }))).toHaveLength(1);
-    expect(shop.reasons()?.join()).toMatch(/is served at 192.0.2.2, 192.0.2.3$/);
-  });
-
-  test('does not end because the address that serves it has stopped answering', () => {
-    const shop = watch('certificate', { addresses: 'all' });
-    const steps = [{ name: '192.0.2.2', outcome: 'down' }] as never;
-    expect(shop.play(3, served('a', 2.5, 90))).toHaveLength(1);
-    expect(shop.play(20, { ...served('b', 80), steps })).toEqual([]);
-    expect(shop.play(20, served('b', 80))).toEqual(['resolved']);
-  });
-
-  test('warns again as the end comes closer, and resolves after a renewal', () => {
-    const shop = watch('certificate');
-    expect(shop.play(24 * 23, served('a', 22, 90), { everyMs: 3_600_000 })).toEqual(
-      [
-        'expires in 20 days',
-        'expires in 7 days',
-        'expires in 3 days',
-        'expires on 2026-01-29 12:00 UTC',
-        'has expired',
-      ].map((when) => `The certificate of shop.example ${when}`),
-    );
-    expect(shop.play(9, served('b', 120))).toEqual(['resolved']);
-  });
-
-  test('stays open while one region sees it, during an outage, and across a restart', () => {
-    const shop = watch('certificate');
-    const mixed = (region: string) => (region === 'eu' ? served('a', 9, 90) : served('b', 80));
-    expect(shop.play(30, mixed)).toHaveLength(1);
-    expect(shop.play(30, { outcome: 'down' }, { verdict: 'down' })).toEqual([]);
-    shop.restart();
-    expect(shop.play(30, mixed)).toEqual([]);
-  });
-
-  test('is one warning when it is revoked too, until it is replaced', () => {
-    const warnings = [{ code: 'cert_revoked', detail: 'the stapled answer says revoked' }];
-    const shop = watch('certificate');
-    expect(shop.play(3, { ...served('a', 9, 90), warnings })).toEqual([
-      'The certificate of https://shop.example/app is revoked',
-    ]);
-    expect(shop.play(20, served('a', 9, 90))).toEqual([]);
-    expect(shop.play(3, served('b', 80))).toEqual(['resolved']);
+  test('stays open if requests go on failing, with the figures since the incident', () => {
+    const shop = recover();
+    for (let i = 0; i < 8; i++)
+      expect([...shop.play(1, DOWN, minutely), ...shop.play(1, {}, minutely)]).toEqual([]);
+    expect(shop.reasons()?.join()).toMatch(/^8 of the last 16 requests failed/);
   });
 });
 

@@ -1,10 +1,14 @@
-/** A certificate expires soon, or is revoked. All monitors that see it share one warning. */
+/** A certificate expires soon, is revoked, or has a key that browsers refuse. All monitors that see it share one warning. */
 import { DAY_MS, targetOf, warningsOf, type Result } from '@trustmonitor/protocol';
 import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lasting } from '../lasting.ts';
 
-/** Clients renew when a third of the lifetime is left, so a quarter means that renewal has failed. */
-const LIFETIME_SHARE = 1 / 4;
+/**
+ * The share of its lifetime at which a certificate's renewal has failed. ACME clients renew when a third is left. Caddy
+ * renews its intermediate of 7 days at 20 %, and Cloudflare its certificates of 14 and 30 days at 21 and 23 %.
+ */
+const LIFETIME_SHARES = { upToMonth: 1 / 7, longer: 1 / 4 };
+const MONTH_MS = 32 * DAY_MS;
 /** Notified again at these shares of the limit: 7 days, 3 days and 1 day of 21, and at expiry. */
 const STAGES = [1 / 3, 1 / 7, 1 / 21, 0];
 const REVOKED_STAGE = STAGES.length + 1;
@@ -27,10 +31,12 @@ export const CERTIFICATE = lasting({
   opensAfterRounds: 1,
   endsAfterRounds: 3,
   isOfAnyAddress: true,
+  isRolledOut: true,
   look: (seen) => {
     const answers = seen.results.filter(({ final, outcome }) => final && outcome === 'up');
     if (answers.length === 0) return undefined;
     const found = answers.flatMap((result) => [
+      ...unsupported(result, seen),
       ...expiring(result, seen),
       ...revoked(result, seen),
     ]);
@@ -53,7 +59,7 @@ function expiring(result: Result, seen: SeenRound): WarningDetails[] {
   return certificatesIn(result).flatMap((certificate) => {
     const { sha256, notAfterMs, name = targetOf(monitor.check), isClient = false } = certificate;
     const leftMs = notAfterMs - round.closedAt;
-    if (!(leftMs < seen.limitMs)) return [];
+    if (!(leftMs < seen.limitMs) || isRenewedWithLeaf(certificate, result)) return [];
     const isOpen = open.some(({ subject }) => subject === sha256);
     const limitMs = limitFor(certificate, seen, isOpen || leftMs > LONGEST_SHORT_LIFE_MS);
     if (leftMs >= limitMs) return [];
@@ -69,6 +75,16 @@ function expiring(result: Result, seen: SeenRound): WarningDetails[] {
       regions: [result.region],
     };
   });
+}
+
+/** An intermediate that lasts only days is renewed automatically, and the leaf's next renewal brings the new one. */
+function isRenewedWithLeaf(
+  { sha256, notAfterMs, notBeforeMs = 0 }: Certificate,
+  { response }: Result,
+): boolean {
+  const [leaf, ...issuers] = response?.certificates ?? [];
+  if (leaf === undefined || !issuers.some((one) => one.sha256 === sha256)) return false;
+  return notAfterMs - notBeforeMs <= MONTH_MS && Date.parse(leaf.notAfter) < notAfterMs;
 }
 
 const describeServers = ({ addresses }: Certificate): string =>
@@ -87,7 +103,8 @@ function limitFor(
   if (monitor.warnings?.certificate !== undefined) return limitMs;
   const guessMs = isLongLived ? SHORTEST_LONG_LIFE_MS : 0;
   const lifetimeMs = notBeforeMs === undefined ? guessMs : notAfterMs - notBeforeMs;
-  return Math.min(limitMs, lifetimeMs * LIFETIME_SHARE);
+  const share = lifetimeMs <= MONTH_MS ? LIFETIME_SHARES.upToMonth : LIFETIME_SHARES.longer;
+  return Math.min(limitMs, lifetimeMs * share);
 }
 
 /** Checks fail once it has expired, and leave the words as they are. So the last ones name the time. */
@@ -119,6 +136,20 @@ function certificatesIn(result: Result): Certificate[] {
     .filter(({ sha256 }) => !described.some((one) => one.sha256 === sha256))
     .map(({ sha256, notAfter }) => ({ sha256, notAfterMs: Date.parse(notAfter), addresses }));
   return [...described, ...others];
+}
+
+function unsupported(result: Result, { monitor }: SeenRound): WarningDetails[] {
+  const warning = warningsOf(result).find(({ code }) => code === 'cert_key_unsupported');
+  if (warning === undefined) return [];
+  return [
+    {
+      subject: `key of ${result.response?.certificates[0]?.sha256 ?? monitor.id}`,
+      summary: `Chrome and Edge refuse the certificate of ${targetOf(monitor.check)}`,
+      reason: warning.detail,
+      advice: 'Replace it with one whose key is ECDSA on P-256 or P-384, or RSA.',
+      regions: [result.region],
+    },
+  ];
 }
 
 function revoked(result: Result, { monitor, open }: SeenRound): WarningDetails[] {
