@@ -17,7 +17,7 @@ const MAY_IMPORT = {
   locks: [],
   outbound: [],
   channels: ['protocol', 'alerting', 'outbound', 'timeouts'],
-  probes: ['protocol', 'evidence', 'timeouts'],
+  probes: ['protocol', 'evidence', 'timeouts', 'outbound'],
   bus: ['protocol', 'timeouts', 'outbound'],
   tracing: ['protocol', 'timeouts', 'outbound'],
   servers: ['protocol', 'timeouts', 'outbound'],

@@ -5,6 +5,7 @@
  * Exit codes: 0 stopped by SIGTERM or SIGINT; 1 startup failure or internal error; 2 invalid
  * settings. A second signal exits immediately.
  */
+import { trustMachineAuthorities } from '@trustmonitor/outbound';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { certificateProblem, isEphemeral, isTrustMonitorError } from '@trustmonitor/protocol';
@@ -103,6 +104,8 @@ async function runUntilStopped(
   const moved = new Promise<void>((resolve) => (onMoved = resolve));
   const installation = Installation.find(process.argv[1] ?? '', settings.dataDirectory);
   const options = { onMoved, installation, ...(isEphemeral(settings) && { onRefused: onMoved }) };
+  // Now, so that reading them stalls no probe.
+  trustMachineAuthorities();
   const agent = await Promise.race([startAgent(settings, log, options), stopRequested]);
   // Stopped before connecting to the broker: there is nothing to finish.
   if (typeof agent === 'string') return false;

@@ -7,7 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import { isIP, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { connectTcp, OUTBOUND_HANDSHAKE } from '@trustmonitor/outbound';
+import { connectTcp, OUTBOUND_HANDSHAKE, trustMachineAuthorities } from '@trustmonitor/outbound';
 import { GATEWAY, TrustMonitorError } from '@trustmonitor/protocol';
 import type { WebSocket } from 'ws';
 import { PING_INTERVAL_MS } from './reconnecting-connection.ts';
@@ -137,6 +137,7 @@ async function readInfo(socket: Socket): Promise<Record<string, unknown>> {
 }
 
 async function secure(socket: Socket, host: string): Promise<Socket> {
+  trustMachineAuthorities();
   const secured = connectTls({
     ...OUTBOUND_HANDSHAKE,
     socket,

@@ -14,7 +14,7 @@ import {
   type Msg,
   type NatsConnection,
 } from '@nats-io/transport-node';
-import { OUTBOUND_HANDSHAKE } from '@trustmonitor/outbound';
+import { OUTBOUND_HANDSHAKE, trustMachineAuthorities } from '@trustmonitor/outbound';
 import { finishesWithin, stretchIfStarved } from '@trustmonitor/timeouts';
 import { keyPairOf } from './nkeys.ts';
 import { GatewayDialer } from './websocket.ts';
@@ -214,6 +214,7 @@ function dial({ gateway, url, ca }: Dialling, common: ConnectionOptions): Promis
   if (gateway !== undefined) return gateway.connect(common);
   // The client ignores the URL scheme, and would accept a downgrade to plain text.
   const needsTls = /(^|,)\s*tls:/i.test(url);
+  if (needsTls) trustMachineAuthorities();
   const tls = { ...OUTBOUND_HANDSHAKE, ...(ca !== undefined && { ca }) };
   return connect({ ...common, ...(needsTls && { tls }) });
 }

@@ -5,4 +5,4 @@ export { OUTBOUND_HANDSHAKE } from './handshake.ts';
 export { chooseProxy } from './proxy.ts';
 export { connectTcp, racing, RacingSocket } from './race.ts';
 export type { Reply } from './reply.ts';
-export { trustedAuthorities } from './authorities.ts';
+export { defaultAuthorities, trustedAuthorities, trustMachineAuthorities } from './authorities.ts';

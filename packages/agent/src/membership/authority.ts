@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import tls from 'node:tls';
+import { defaultAuthorities } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { writeDataFile } from '../data-directory.ts';
 import { getUnverified, urlAt } from './api.ts';
@@ -50,5 +50,5 @@ export async function readAuthorities(dataDirectory: string): Promise<string | u
 
 /** The API often has a public certificate where the broker has a private one. */
 export function withDefaults(pem: string): string {
-  return [pem, ...tls.getCACertificates()].join('\n');
+  return `${pem}\n${defaultAuthorities()}`;
 }

@@ -1,5 +1,5 @@
 /** JSON over HTTP to a daemon, which may be behind a local socket or ask for a client certificate. */
-import { OUTBOUND_HANDSHAKE } from '@trustmonitor/outbound';
+import { OUTBOUND_HANDSHAKE, trustMachineAuthorities } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
@@ -107,8 +107,10 @@ export class Endpoint {
       timeout: silenceMs,
       signal: this.#signal,
     };
+    const isSecure = connection.protocol === 'https:';
+    if (isSecure) trustMachineAuthorities();
     return new Promise((resolve, reject) => {
-      const send = connection.protocol === 'https:' ? httpsRequest : httpRequest;
+      const send = isSecure ? httpsRequest : httpRequest;
       const request = send(options, resolve).on('error', reject);
       request.on('timeout', () => request.destroy(new Error(`silent for ${silenceMs / 1_000}s`)));
       request.end(body === undefined ? undefined : JSON.stringify(body));

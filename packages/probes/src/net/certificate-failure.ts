@@ -26,7 +26,7 @@ function chainFailure(code: string, { path, lacksIntermediate }: Peer): ProbeFai
       return untrusted('the certificate is self-signed: to trust it, give it as `ca` under `tls`');
     case 'SELF_SIGNED_CERT_IN_CHAIN':
       return untrusted(
-        `the chain ends at "${last.subject}", which is no public CA: to trust it, give it as \`ca\` under \`tls\``,
+        `the chain ends at "${last.subject}", which is no public CA: to trust it, install it on the agents, or give it as \`ca\` under \`tls\``,
       );
     case 'UNABLE_TO_GET_ISSUER_CERT':
     case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
@@ -47,8 +47,9 @@ function missingIntermediate({ issuer }: PathCertificate): ProbeFailure {
 
 function unknownIssuer({ subject, issuer }: PathCertificate): ProbeFailure {
   return untrusted(
-    `the chain ends at "${subject}", whose issuer "${issuer}" is not trusted: ` +
-      'if that is a CA of your own, give it as `ca` under `tls`',
+    `the chain ends at "${subject}", whose issuer "${issuer}" is not trusted. ` +
+      'Either the chain is incomplete: configure the server with all of it (often `fullchain.pem`). ' +
+      'Or that is a CA of your own: install it on the agents, or give it as `ca` under `tls`',
   );
 }
 

@@ -6,6 +6,7 @@ import {
   type SecureContext,
   type SecureVersion,
 } from 'node:tls';
+import { trustMachineAuthorities } from '@trustmonitor/outbound';
 import type { Secrets, TlsSettings, TlsVersion } from '@trustmonitor/protocol';
 import { BoundedCache } from '../cache.ts';
 import { messageOf, ProbeFailure } from '../failure.ts';
@@ -103,6 +104,7 @@ function makeContext({
   allowsWeak,
   hello,
 }: ContextOptions): SecureContext {
+  if (ca === null) trustMachineAuthorities();
   try {
     return createSecureContext({
       // Trust a configured certificate even if it is not a root, as curl and browsers do.

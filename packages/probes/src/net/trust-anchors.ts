@@ -1,9 +1,9 @@
 /** The certificates that a check trusts, indexed to find a certificate's issuer. */
 import { X509Certificate } from 'node:crypto';
-import tls from 'node:tls';
+import { defaultAuthorities } from '@trustmonitor/outbound';
 
 export interface TrustAnchors {
-  /** Whether the check configures them instead of using the public roots. */
+  /** Whether the check configures them instead of using the defaults. */
   readonly areNamed: boolean;
   has(certificate: X509Certificate): boolean;
   /** Prefers a currently valid issuer. */
@@ -12,12 +12,11 @@ export interface TrustAnchors {
   mayHaveCycle(): boolean;
 }
 
-/** With `pem` null, Node's defaults. Parsed lazily. */
+/** With `pem` null, those of Node.js and of the machine. Parsed lazily. */
 export function trustAnchors(pem: string | null): TrustAnchors {
   let known: ReadonlyMap<string, readonly X509Certificate[]> | undefined;
   let intermediates: number | undefined;
-  const all = () =>
-    (known ??= bySubject(certificatesIn(pem ?? tls.getCACertificates().join('\n'))));
+  const all = () => (known ??= bySubject(certificatesIn(pem ?? defaultAuthorities())));
   const named = (subject: string): readonly X509Certificate[] => all().get(subject) ?? [];
   return {
     areNamed: pem !== null,

@@ -11,6 +11,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { RacingSocket } from '@trustmonitor/outbound';
+import { trustMachineAuthorities } from '@trustmonitor/outbound';
 import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
 import pg from 'pg';
 import { errorText } from '../runtime/errors.ts';
@@ -100,12 +101,13 @@ export class Connector {
       const chosen = this.#current;
       tried.add(`${kind} ${url}`);
       try {
-        const opened = await chosen.tls.connect((connectionString) =>
-          open({
+        const opened = await chosen.tls.connect((connectionString) => {
+          if (connectionString.includes('sslmode=verify-full')) trustMachineAuthorities();
+          return open({
             connectionString,
             ...(timeoutMs !== null && { connectionTimeoutMillis: timeoutMs }),
-          }),
-        );
+          });
+        });
         // Only once: a pool also hands out idle connections to a host that has vanished since.
         if (lastHost !== undefined && !chosen.hasWorked) lastHost.name = chosen.name;
         chosen.hasWorked = true;

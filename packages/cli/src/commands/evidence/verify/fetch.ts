@@ -1,4 +1,5 @@
 /** A transport for the standalone verifier, using only Node.js built-ins. */
+import { trustMachineAuthorities } from '@trustmonitor/outbound/authorities';
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
 import type { Transport } from '@trustmonitor/cli-base/api/transport';
 
@@ -24,6 +25,7 @@ export function fetchFrom({ url, token }: Source): Transport {
       hint: 'write it in full, such as https://monitor.example',
     });
   }
+  if (/^https:/i.test(url)) trustMachineAuthorities();
   const base = url.replace(/\/+$/, '');
   return async ({ path }) => {
     const answer = await fetch(base + path, {

@@ -1,6 +1,7 @@
 /** Runs a check in this process, as an agent would, and reports it as the only region of a one-off check. */
 import { randomBytes } from 'node:crypto';
 import { checkDigest, isSlow } from '@trustmonitor/evidence';
+import { trustMachineAuthorities } from '@trustmonitor/outbound';
 import {
   Browsers,
   findBrowser,
@@ -87,6 +88,8 @@ export async function* checkLocally(
 async function probe(monitor: Monitor, secrets: Secrets, settings: Settings): Promise<Attempt[]> {
   const { check, warn = [], lenient } = monitor;
   const browsers = check.type === 'browser' ? await openBrowsers(settings) : undefined;
+  // Now, so that reading them is no part of the response time.
+  trustMachineAuthorities();
   try {
     return await runCheck(check, {
       deadlineAt: performance.now() + check.timeoutMs + SLACK_MS,
