@@ -1,49 +1,31 @@
-/** Decodes text, detecting its charset as browsers do (HTML, "determining the character encoding"). */
+/** Decodes text as browsers do. */
+import { isUtf8 } from 'node:buffer';
+import { decodeBuffer } from 'encoding-sniffer';
 
-import { TextDecoder } from 'node:util';
-
-/** A byte order mark overrides any declared charset. */
-const MARKS: readonly (readonly [mark: Buffer, charset: string])[] = [
-  [Buffer.from([0xef, 0xbb, 0xbf]), 'utf-8'],
-  [Buffer.from([0xfe, 0xff]), 'utf-16be'],
-  [Buffer.from([0xff, 0xfe]), 'utf-16le'],
-];
-/** Browsers look for `<meta>` no further. */
+const BYTE_ORDER_MARK_BYTES = 3;
+/** Browsers read this far for a `<meta>` element, or to the end of the head if that is later. */
 const PRESCAN_BYTES = 1_024;
-const META = /<meta\b[^>]*?\bcharset\s*=\s*["']?\s*([\w.:-]+)/i;
-const XML = /^\s*<\?xml\b[^>]*?\bencoding\s*=\s*["']([\w.:-]+)/i;
 
 export function decodeText(content: Buffer, contentType: string): string {
-  const marked = MARKS.find(([mark]) => content.subarray(0, mark.length).equals(mark))?.[1];
-  const named = marked ?? /charset\s*=\s*["']?([\w.:-]+)/i.exec(contentType)?.[1];
-  const decoder = decoderFor(named) ?? decoderFor(declared(content, contentType));
-  if (decoder !== null) return decoder.decode(content);
+  const label = /charset\s*=\s*["']?([\w.:-]+)/i.exec(contentType)?.[1];
+  const isMarkup = contentType === '' || /html|xml/i.test(contentType);
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(content);
-  } catch {
-    // The usual charset of undeclared pages that are not UTF-8. JSON is always UTF-8 (RFC 8259).
-    return new TextDecoder(/json/i.test(contentType) ? 'utf-8' : 'windows-1252').decode(content);
+    return decodeBuffer(content, {
+      ...(label !== undefined && { transportLayerEncodingLabel: label }),
+      maxBytes: isMarkup ? Math.max(PRESCAN_BYTES, findEndOfHead(content)) : BYTE_ORDER_MARK_BYTES,
+      // JSON is always UTF-8 (RFC 8259).
+      defaultEncoding: /json/i.test(contentType) || isUtf8(content) ? 'utf-8' : 'windows-1252',
+    });
+  } catch (error) {
+    // The standard has no decoder for a few unsafe charsets, such as ISO-2022-KR. Browsers show this character alone.
+    if (error instanceof RangeError) return '\uFFFD';
+    throw error;
   }
 }
 
-/** The charset declared inside an HTML or XML document. */
-function declared(content: Buffer, contentType: string): string | undefined {
-  if (contentType !== '' && !/html|xml/i.test(contentType)) return undefined;
-  const start = content.toString('latin1', 0, PRESCAN_BYTES);
-  const charset = (META.exec(start) ?? XML.exec(start))?.[1];
-  // A declaration that is readable as ASCII cannot be in UTF-16.
-  return charset?.replace(/^utf-16.*$/i, 'utf-8');
-}
-
-/** Null for a charset that is not named or not known. */
-function decoderFor(charset: string | undefined): TextDecoder | null {
-  if (charset === undefined) return null;
-  try {
-    return new TextDecoder(charset);
-  } catch {
-    return null;
-  }
-}
+/** -1 for a document without a head. */
+const findEndOfHead = (content: Buffer): number =>
+  content.toString('latin1').search(/<\/head[\s>]|<body[\s>]/i);
 
 /** Invalid escapes leave the text unchanged. */
 export function percentDecoded(text: string): string {
