@@ -190,7 +190,13 @@ export class PacedFleet {
     const cast = reply === 'up' ? 'up' : reply === 'busy' && isCrowded ? 'abstain' : 'down';
     if (cast === 'down') this.failures.push({ monitor, atMs: nowMs });
     const vote = (decisions: Decisions) =>
-      this.#vote(decisions, { monitor, region, round }, cast, redirects);
+      this.#vote(
+        decisions,
+        { monitor, region, round },
+        cast,
+        redirects,
+        reply === 'busy' ? 503 : null,
+      );
     if (isHeld) this.#at(Math.min(beatAt, nowMs + hold.forMs), vote, `held ${round}${region}`);
     else this.#at(doneAt, vote);
   }
@@ -200,6 +206,7 @@ export class PacedFleet {
     { monitor, region, round }: Record<'monitor' | 'region' | 'round', string>,
     vote: 'up' | 'down' | 'abstain',
     redirects: number,
+    status: number | null,
   ): void {
     const turnedAway = vote === 'abstain' && ({ turnedAway: 'rate_limited' } as const);
     const cast = { agent: region, region, vote, slow: false, tookMs: 20, ...turnedAway };
@@ -207,12 +214,13 @@ export class PacedFleet {
     const effects = decisions.apply(this.scheduler.get(monitor)!, event);
     const address = this.#options.addressOf?.(monitor) ?? '192.0.2.1';
     const response = {
+      status,
       address,
       addresses: [address],
       redirects: Array.from({ length: redirects }),
     };
     const failure = turnedAway ? { class: 'rate_limited' } : null;
-    const result = { v: 2, monitor, round, outcome: vote, failure, response };
+    const result = { v: 2, monitor, region, round, outcome: vote, failure, response };
     const counted = effects.some(({ type }) => type === 'vote.counted');
     decisions.results.push({ result, counted } as never);
   }

@@ -1,6 +1,8 @@
 /** A server's rate limit is learned from its refusals, which never count as failures and never hide one. */
+import { createHash } from 'node:crypto';
 import { fnv1a } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
+import { STEP } from '../../../src/core/rounds/pacing/limit.ts';
 import { limitRate, PacedFleet, type Reply } from '../../support/paced-fleet.ts';
 
 const MINUTE_MS = 60_000;
@@ -145,6 +147,57 @@ test('a site that fails now and then is seen to, and takes no checks from the ot
   expect(fleet.failures.length).toBeGreaterThan(5);
   expect(readRate(fleet)).toBeGreaterThan(6);
   expect(fleet.missedRounds).toBe(0);
+});
+
+/** Fails a share of all requests, whatever their rate. */
+function failAtRandom(share: number) {
+  let requests = 0;
+  return () =>
+    createHash('md5')
+      .update(`${(requests += 1)}`)
+      .digest()
+      .readUInt32BE() /
+      2 ** 32 <
+    share;
+}
+
+test.each([0.001, 0.01])(
+  'a server that fails a share of %d of all requests keeps nine checks in ten',
+  (share) => {
+    const { fleet, world } = host(['eu'], 100, 0, Infinity);
+    fleet.run(MINUTE_MS);
+    world.broken = failAtRandom(share);
+    const before = fleet.closed.length;
+    fleet.run(30 * MINUTE_MS);
+    expect(fleet.closed.length - before).toBeGreaterThan(0.9 * 100 * 60);
+  },
+);
+
+test('a server that fails 30 % of all requests is not taken for a limit', () => {
+  const { fleet, world } = host(['eu', 'local', 'us'], 20, 0, Infinity);
+  fleet.run(MINUTE_MS);
+  world.broken = failAtRandom(0.3);
+  fleet.run(5 * MINUTE_MS);
+  const unwell = [...fleet.scheduler.all()].filter(({ state }) => state.verdict !== 'up');
+  expect(unwell.length).toBeGreaterThan(10);
+  expect(fleet.failures.length).toBeGreaterThan(0.8 * countRefused(fleet));
+  expect(readRate(fleet)).toBeGreaterThanOrEqual(5);
+});
+
+test('short outages of a limited server leave its learned rate in force', () => {
+  const { fleet, world } = host(['eu'], 40, 1, 2);
+  fleet.run(15 * MINUTE_MS);
+  const rate = readRate(fleet)!;
+  for (let outage = 0; outage < 4; outage += 1) {
+    world.broken = () => true;
+    fleet.run(4_000);
+    world.broken = () => false;
+    fleet.run(MINUTE_MS);
+  }
+  // More is tried once in this time.
+  expect(readRate(fleet)).toBeLessThanOrEqual(rate / STEP);
+  fleet.run(5 * MINUTE_MS);
+  expect(fleet.opened).toEqual([]);
 });
 
 test('a ceiling holds although the schedule needs more', () => {

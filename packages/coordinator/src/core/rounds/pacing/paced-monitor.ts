@@ -1,5 +1,5 @@
 /** What the pacer knows of one monitor, and the place of its round in a queue. */
-import { decodeType, uuid7Time, type Monitor, type Result } from '@trustmonitor/protocol';
+import { decodeType, type Monitor } from '@trustmonitor/protocol';
 import { confirmsChange, type MonitorState } from '@trustmonitor/quorum';
 import { isTick, nextTick } from '../schedule.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -57,6 +57,10 @@ export interface PacedMonitor {
   admittedAtMs: number;
   /** Of its latest round. */
   round: 'crowded' | 'alone' | 'plain';
+  /** Its latest round had the server to itself, so no limit explains its first failure. */
+  followedSilence: boolean;
+  /** Such a 503, until that region passes or an incident opens. */
+  blip: { readonly region: string; readonly atMs: number } | null;
   hasIncident: boolean;
   /** Since when each of its votes has been `down`, so that a refusal is no news. */
   failingSinceMs: number | null;
@@ -86,6 +90,8 @@ export function createPaced(
     admitted: 0,
     admittedAtMs: 0,
     round: 'plain',
+    followedSilence: false,
+    blip: null,
     hasIncident: state.incident !== null,
     failingSinceMs: state.streak === null ? (state.incident?.openedAt ?? null) : null,
     failsAlone: false,
@@ -104,6 +110,7 @@ export const hasOpenRefusal = ({ refusal, server }: PacedMonitor): boolean =>
 /** Whether a refusal counts as it comes. A site that fails now and then would otherwise pass for a limit. */
 export function isBelievedToFail(monitor: PacedMonitor, nowMs: number): boolean {
   const { id, server, hasIncident, failingSinceMs, failsAlone } = monitor;
+  if (server?.failures.hasJustErred(nowMs) === true) return true;
   if (hasIncident && server?.isInDoubt(nowMs) === true) return false;
   return failingSinceMs !== null || (failsAlone && server?.hasRefusedOther(id) === false);
 }
@@ -120,27 +127,7 @@ export function noteState(
   monitor.hasIncident = incident !== null;
   const isCalm = grey.score === 0 && (streak ?? unknown ?? intermittent) === undefined;
   if (isCalm || incident !== null) monitor.failsAlone = false;
-}
-
-/** A check has failed, or was refused although its round was not crowded. */
-export function noteFailure(
-  monitor: PacedMonitor,
-  server: Server,
-  vote: Result,
-  nowMs: number,
-): void {
-  if (monitor.round === 'alone') {
-    monitor.round = 'plain';
-    monitor.failsAlone = !server.hasFailedAlone(nowMs);
-    if (!monitor.hasIncident) server.noteFailedAlone(vote.outcome === 'down', nowMs);
-  }
-  // After a 429, the refusal stays open: a limit for each minute needs longer than a silence.
-  if (vote.outcome !== 'down') return;
-  const openedAtMs = uuid7Time(vote.round);
-  monitor.failingSinceMs ??= monitor.refusal?.openedAtMs ?? openedAtMs;
-  monitor.refusal = null;
-  // A monitor that is known to be down says nothing about the others of its server.
-  if (!monitor.hasIncident) server.noteFailure(monitor.id, monitor.failingSinceMs, openedAtMs);
+  if (incident !== null) monitor.blip = null;
 }
 
 export function beginWait({ id, intervalMs }: Monitor, nowMs: number): Wait {

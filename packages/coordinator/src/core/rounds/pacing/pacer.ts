@@ -10,7 +10,7 @@
  *
  * A round that closely follows others to its server is crowded. If it is refused, with 429 or 503, its agent abstains and
  * the engine drops it. The next round then comes alone. If that fails too, it counts. If it passes, the refusal was our
- * own doing, and the server is slowed down (`limit.ts`).
+ * own doing, and the server is slowed down (`limit.ts`), unless it fails at any rate (`failures.ts`).
  *
  * An open round never waits, so each probe has its whole timeout. Extra rounds come in thousands after an import or a
  * pause, so they first pass a gate that protects the agents.
@@ -20,6 +20,7 @@ import type { MonitorState } from '@trustmonitor/quorum';
 import { TimerHeap } from '../timer-heap.ts';
 import { countRequests, isAddress, readAddress, readEndpoint } from './endpoint.ts';
 import { ExtraGate, type Demand, type Gate } from './gate.ts';
+import { isRefused, learn } from './learn.ts';
 import { isForgotten } from './limit.ts';
 import { describeLimited, type LimitedMonitor } from './limited-monitor.ts';
 import {
@@ -28,7 +29,6 @@ import {
   estimateRequests,
   hasOpenRefusal,
   isBelievedToFail,
-  noteFailure,
   noteState,
   ON_TIME_MS,
   placeOf,
@@ -39,7 +39,7 @@ import {
   type Restraint,
   type Wait,
 } from './paced-monitor.ts';
-import { findExtraRate, Server, silenceMs, UnknownServer, type Surroundings } from './server.ts';
+import { findExtraRate, Server, UnknownServer, type Surroundings } from './server.ts';
 
 /** Extra rounds start at this rate, or so that those of all monitors would start within this time. */
 const AGENTS = { perSecond: 100, allWithinSeconds: 5 };
@@ -169,7 +169,7 @@ export class Pacer {
   mayFailWidely(id: string): boolean {
     const server = this.#monitors.get(id)?.server;
     if (server === undefined) return false;
-    return (server ?? this.#unknown).first !== undefined || server?.isFailing === true;
+    return (server ?? this.#unknown).first !== undefined || server?.failures.isFailing === true;
   }
 
   /** The monitor's server, this coordinator's rate there, and the requests of a check. Null if the server is not known. */
@@ -224,7 +224,7 @@ export class Pacer {
     const isSparing = waitedMs >= ON_TIME_MS || (server?.readLimit(nowMs) ?? Infinity) < Infinity;
     const asked = countAsked({ isSparing, isAlone });
     const mayPage = state.incident === null;
-    const isLifted = mayPage && server?.mayBeDown === true;
+    const isLifted = mayPage && server?.failures.mayBeDown === true;
     const rank = isAlone || isLifted ? RANKS.paging : rankRound(round, monitor, wait, nowMs);
     if (rank !== RANKS.extra) wait.dueAtMs = Math.min(wait.dueAtMs, nowMs);
     const each = estimateRequests(monitor);
@@ -239,10 +239,8 @@ export class Pacer {
       isAlone,
       mayPage,
     };
-    const isCrowded =
-      monitor.isHttp &&
-      !(isBelieved || isAlone) &&
-      (server?.isCrowded(requests, nowMs) ?? this.#monitors.size > 1);
+    const followsOthers = server?.isCrowded(requests, nowMs) ?? this.#monitors.size > 1;
+    const isCrowded = monitor.isHttp && !(isBelieved || isAlone) && followsOthers;
     if (rank === RANKS.extra && !wait.hasPassedAgents) {
       if (!this.#pass(this.#agents, { ...demand, requests: 1 }, wait, nowMs)) return null;
       wait.hasPassedAgents = true;
@@ -251,11 +249,12 @@ export class Pacer {
     if (apartMs !== undefined) server?.noteAdded((asked - 1) * each, nowMs);
     if (waitedMs >= ON_TIME_MS) server?.noteWait(nowMs);
     monitor.round = isAlone ? 'alone' : isCrowded ? 'crowded' : 'plain';
+    monitor.followedSilence = !followsOthers;
     monitor.admitted = asked;
     monitor.admittedAtMs = nowMs;
     monitor.isRequested = false;
     monitor.wait = null;
-    const isAwaited = mayPage && server?.awaitsPass === true;
+    const isAwaited = mayPage && server?.failures.awaitsPass === true;
     return { waitedMs, isSparing, isAlone, isCrowded, isAwaited, apartMs };
   }
 
@@ -288,7 +287,7 @@ export class Pacer {
   noteOverdue(id: string, round: Uuid7): void {
     const monitor = this.#monitors.get(id);
     const atMs = uuid7Time(round);
-    if (monitor?.hasIncident === false) monitor.server?.noteFailure(id, atMs, atMs);
+    if (monitor?.hasIncident === false) monitor.server?.failures.noteFailure(id, atMs, atMs);
   }
 
   /** Counts the jobs that a turn has added to open rounds, and learns from its votes. */
@@ -309,11 +308,10 @@ export class Pacer {
   }
 
   #learn(monitor: PacedMonitor, vote: Result, nowMs: number): void {
-    const { id, endpoint, name, refusal } = monitor;
-    const isRefused = vote.failure?.class === 'rate_limited';
+    const { endpoint, name } = monitor;
     const address = readAddress(vote);
     if (address !== undefined) this.#lastSeen.set(name, `${address} ${endpoint.port}`);
-    else if ((vote.outcome !== 'abstain' || isRefused) && !this.#lastSeen.has(name))
+    else if ((vote.outcome !== 'abstain' || isRefused(vote)) && !this.#lastSeen.has(name))
       this.#lastSeen.set(name, name);
     // A check that fails may stop before its last request.
     const made = countRequests(vote);
@@ -322,28 +320,8 @@ export class Pacer {
     const { server } = monitor;
     if (server === null) return;
     server.mostRequests = Math.max(server.mostRequests, made);
-    server.noteAnswer(id);
-    const openedAtMs = uuid7Time(vote.round);
-    if (vote.outcome === 'up') {
-      monitor.failingSinceMs = null;
-      server.notePass(openedAtMs);
-      if (refusal !== null && openedAtMs > refusal.openedAtMs) this.#explain(monitor, nowMs);
-    } else if (isRefused && monitor.round === 'crowded') {
-      const wasAtRate = openedAtMs - this.#unknown.sentAtMs > silenceMs(server.mostRequests);
-      monitor.refusal = { openedAtMs, wasAtRate };
-      // A busy agent may have sent it much later than its round opened.
-      server.noteAdded(0, nowMs);
-    } else if (isRefused || vote.outcome === 'down') noteFailure(monitor, server, vote, nowMs);
+    if (learn(monitor, server, vote, nowMs)) this.#edits += 1;
     this.#scheduleCall(server, nowMs);
-  }
-
-  #explain(monitor: PacedMonitor, nowMs: number): void {
-    const { id, server, refusal } = monitor;
-    if (refusal !== null && hasOpenRefusal(monitor)) {
-      server?.explainRefusals({ monitor: id, wasAtRate: refusal.wasAtRate }, nowMs);
-      this.#edits += 1;
-    }
-    monitor.refusal = null;
   }
 
   #pass(gate: Gate, demand: Demand, wait: Wait, nowMs: number): boolean {

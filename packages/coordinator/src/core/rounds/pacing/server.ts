@@ -10,25 +10,13 @@
  * silence is only what the server is known to need.
  */
 import { MINUTE_MS } from '@trustmonitor/protocol';
+import { Failures } from './failures.ts';
 import { ExtraGate, Spacing, type Demand } from './gate.ts';
-import {
-  GENTLE_PER_SECOND,
-  readRate,
-  slowDown,
-  tryMore,
-  type Limit,
-  type Refusal,
-} from './limit.ts';
+import { GENTLE_PER_SECOND, readRate, slowDown, tryMore, undoSteps, type Limit } from './limit.ts';
 
 const SILENCE_EACH_MS = 1_000;
 /** Neither a silence nor the requests within open rounds hold a queue up for longer. */
 const LONGEST_HOLD_MS = 10_000;
-/** The failures of so many monitors are no coincidence. */
-const SEVERAL = 3;
-/** If so many fail and none passes, the server is down, and its refusals count as they come. */
-const MANY = 8;
-/** Longer than an agent holds an `up`. */
-const DOWN_AFTER_MS = 7_000;
 /** The extra rounds of a server with many monitors all start within this time. */
 const EXTRA_WITHIN_SECONDS = 30;
 
@@ -76,6 +64,7 @@ export class Server extends ExtraGate {
   mostRequests = 1;
   /** Refusals before this are explained. */
   explainedAtMs = -Infinity;
+  readonly failures = new Failures();
   #doubtedAtMs = -Infinity;
   /** Until when this coordinator has asked for silence, and others have: any, and those that go before it. */
   #asked: { own: number; any: number; senior: number } | null = null;
@@ -85,12 +74,8 @@ export class Server extends ExtraGate {
   readonly #silence = new Spacing();
   /** The round that has come alone, while its answer is awaited. */
   #alone: { readonly id: string; readonly untilMs: number } | null = null;
-  /** Rounds in a row that came alone and failed, and whether the last was `down`. */
-  #failedAlone: { readonly count: number; readonly atMs: number; readonly isDown: boolean } | null =
-    null;
-  #passedAtMs = -Infinity;
-  /** Since the last check that passed. It lists no more than `MANY` monitors. */
-  #failing: { readonly ids: Set<string>; readonly sinceMs: number; lastMs: number } | null = null;
+  /** See `Refusal`. */
+  #run: number | null = null;
 
   constructor(key: string, around: Surroundings, unknown: UnknownServer) {
     super(key, () => findExtraRate(around, this.monitors));
@@ -98,24 +83,8 @@ export class Server extends ExtraGate {
     this.#unknown = unknown;
   }
 
-  /** Whether several monitors have begun to fail, and none has passed since. */
-  get isFailing(): boolean {
-    return (this.#failing?.ids.size ?? 0) >= SEVERAL;
-  }
-
-  /** Whether its passes should not wait in their agents, because they would show that it is not down. */
-  get awaitsPass(): boolean {
-    return (this.#failing?.ids.size ?? 0) > 1;
-  }
-
-  /** Whether the passes that agents may have held are in as well. */
-  get mayBeDown(): boolean {
-    const failing = this.#failing;
-    return failing !== null && this.isFailing && failing.lastMs - failing.sinceMs >= DOWN_AFTER_MS;
-  }
-
   get #isDown(): boolean {
-    return this.mayBeDown && (this.#failing?.ids.size ?? 0) >= Math.min(MANY, this.monitors);
+    return this.failures.isDown(this.monitors);
   }
 
   /** Whether it has just come back or refused us. The 503 of a monitor that is down may then be the limit's. */
@@ -136,7 +105,7 @@ export class Server extends ExtraGate {
     const { ceiling, share } = this.#around;
     return Math.min(
       ceiling * share(),
-      mayPage && this.mayBeDown ? Infinity : this.readLimit(nowMs),
+      mayPage && this.failures.mayBeDown ? Infinity : this.readLimit(nowMs),
     );
   }
 
@@ -152,13 +121,8 @@ export class Server extends ExtraGate {
     return (this.#around.limits.get(this.key)?.refused ?? id) !== id;
   }
 
-  /** Whether several rounds in a row have failed although they came alone. */
-  hasFailedAlone(nowMs: number): boolean {
-    return this.#countFailedAlone(nowMs) >= SEVERAL;
-  }
-
   needsSilence({ isAlone }: Demand, nowMs: number): boolean {
-    return isAlone && !this.hasFailedAlone(nowMs) && !this.#isDown;
+    return isAlone && !this.failures.hasFailedAlone(nowMs) && !this.#isDown;
   }
 
   override opensAt(demand: Demand, ahead: number, nowMs: number): number {
@@ -214,7 +178,7 @@ export class Server extends ExtraGate {
   noteAdded(requests: number, nowMs: number, mayPage = false): void {
     const costMs = (requests * 1_000) / this.readRate(nowMs, mayPage);
     if (costMs > 0) this.#rate.lastMs = Math.max(this.#rate.lastMs, nowMs) + costMs;
-    if (this.#hasRefused || !this.hasFailedAlone(nowMs)) this.#silence.lastMs = nowMs;
+    if (this.#hasRefused || !this.failures.hasFailedAlone(nowMs)) this.#silence.lastMs = nowMs;
   }
 
   noteWait(nowMs: number): void {
@@ -227,45 +191,49 @@ export class Server extends ExtraGate {
     if (this.#alone?.id === id) this.#alone = null;
   }
 
-  /** The check of a monitor without an incident has failed, or hangs. `sinceMs` is when it first did, and `openedAtMs` when it last did. */
-  noteFailure(id: string, sinceMs: number, openedAtMs: number): void {
-    // Confirmations go first, and so may follow each other although other monitors would pass.
-    if (sinceMs > this.#passedAtMs) {
-      this.#failing ??= { ids: new Set(), sinceMs, lastMs: sinceMs };
-      if (this.#failing.ids.size < MANY) this.#failing.ids.add(id);
-    }
-    if (this.#failing !== null) this.#failing.lastMs = Math.max(this.#failing.lastMs, openedAtMs);
-  }
-
   notePass(openedAtMs: number): void {
-    this.#passedAtMs = Math.max(this.#passedAtMs, openedAtMs);
-    if (this.#failing === null || openedAtMs < this.#failing.sinceMs) return;
-    if (this.#isDown) this.#doubtedAtMs = openedAtMs;
-    this.#failing = null;
+    const wasDown = this.#isDown;
+    const hasEnded = this.failures.notePass(openedAtMs);
+    if (wasDown && hasEnded) this.#doubtedAtMs = openedAtMs;
+    if (this.#run !== null) this.#run += 1;
   }
 
-  noteFailedAlone(isDown: boolean, nowMs: number): void {
-    this.#failedAlone = { count: this.#countFailedAlone(nowMs) + 1, atMs: nowMs, isDown };
+  noteDown(): void {
+    this.#run = null;
   }
 
-  /** A check that was refused has passed. Right after real failures, that may be their end and no sign of a limit. */
-  explainRefusals(refusal: Refusal, nowMs: number): void {
+  /** A crowded round was refused. */
+  noteRefusal(openedAtMs: number, nowMs: number): { openedAtMs: number; wasAtRate: boolean } {
+    // A busy agent may have sent it much later than its round opened.
+    this.noteAdded(0, nowMs);
+    const wasAtRate = openedAtMs - this.#unknown.sentAtMs > silenceMs(this.mostRequests);
+    return { openedAtMs, wasAtRate };
+  }
+
+  /** A check that was refused has passed. */
+  explainRefusals(monitor: string, wasAtRate: boolean, nowMs: number): void {
     const { limits, ceiling, share } = this.#around;
-    const rates = { need: this.need / share(), ceiling };
-    const mayBeRecovery = this.#countFailedAlone(nowMs) > 0 && this.#failedAlone?.isDown === true;
-    if (!mayBeRecovery) limits.set(this.key, slowDown(limits.get(this.key), refusal, rates, nowMs));
-    this.#failedAlone = null;
+    if (!this.failures.mayHaveRecovered(nowMs) && !this.failures.isErratic(nowMs)) {
+      const refusal = { monitor, wasAtRate, run: this.#run };
+      const rates = { need: this.need / share(), ceiling };
+      limits.set(this.key, slowDown(limits.get(this.key), refusal, rates, nowMs));
+    }
+    this.failures.notePassedAlone();
+    this.#run = 0;
     this.explainedAtMs = nowMs;
     this.#doubtedAtMs = nowMs;
   }
 
-  get #hasRefused(): boolean {
-    return this.#around.limits.has(this.key);
+  /** A check that got 503 although it had the server to itself has passed again. */
+  noteBlip(monitor: string, failedAtMs: number, nowMs: number): void {
+    this.failures.noteBlip(monitor, failedAtMs, nowMs);
+    const limit = this.#around.limits.get(this.key);
+    if (limit !== undefined && this.failures.isErratic(nowMs))
+      this.#around.limits.set(this.key, undoSteps(limit, nowMs));
   }
 
-  #countFailedAlone(nowMs: number): number {
-    const failed = this.#failedAlone;
-    return failed !== null && nowMs - failed.atMs < MINUTE_MS ? failed.count : 0;
+  get #hasRefused(): boolean {
+    return this.#around.limits.has(this.key);
   }
 
   /** Null if no rate applies to the round. */
@@ -288,12 +256,12 @@ export class Server extends ExtraGate {
     this.#silence.lastMs = Math.min(this.#silence.lastMs, nowMs);
     this.#unknown.sentAtMs = Math.min(this.#unknown.sentAtMs, nowMs);
     this.explainedAtMs = Math.min(this.explainedAtMs, nowMs);
-    this.#passedAtMs = Math.min(this.#passedAtMs, nowMs);
+    this.failures.followClock(nowMs);
     if (this.#asked !== null && Math.max(this.#asked.own, this.#asked.any) > nowMs + MINUTE_MS)
       this.#asked = null;
     if (this.#alone !== null && this.#alone.untilMs > nowMs + LONGEST_HOLD_MS) this.#alone = null;
   }
 }
 
-export const silenceMs = (requests: number): number =>
+const silenceMs = (requests: number): number =>
   Math.min((requests + 1) * SILENCE_EACH_MS, LONGEST_HOLD_MS);
