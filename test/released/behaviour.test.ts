@@ -14,6 +14,7 @@ import type { ApiClient } from '../support/api-client.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { AGENT, CLI, COORDINATOR } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
+import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { CHANNELS, PINGS, ROUTED, ROUTING, SETTINGS, listTargets, servePages } from './corpus.ts';
 import { NOT_BUILT, releasedProgram } from './program.ts';
 
@@ -65,12 +66,12 @@ await writeFile(
   }),
 );
 
-/** The verdict of a round that opens from now on. An agent that was merely late is asked again. */
+/** The verdict of two rounds in a row that open from now on, so that a moment of full cores decides nothing. */
 function judgeTarget(api: ApiClient, id: string): Promise<string> {
   const since = new Date().toISOString();
   const look = async () => {
-    const [round] = (await api.rounds(id)).data;
-    if (round === undefined || round.openedAt < since) return null;
+    const [round, before] = (await api.rounds(id)).data.filter((one) => one.openedAt >= since);
+    if (round === undefined || round.verdict !== before?.verdict) return null;
     if (round.verdict !== 'unknown') return round.verdict;
     return /HTTP 429|bot challenge/.test(JSON.stringify(await api.round(round.id)))
       ? 'unknown'
@@ -89,7 +90,14 @@ async function ping(api: ApiClient, id: string, rest: string): Promise<string> {
   return body.recorded ?? String(status);
 }
 
-/** The channels that are notified of an outage, by the time that one is notified of its end. */
+async function untilAllIsSent(): Promise<void> {
+  const sql = new Sql(network!.databaseUrl);
+  const waiting = 'delivered_at is null and given_up_at is null';
+  await until('an empty outbox', async () => (await sql.count('outbox', waiting)) === 0);
+  await sql.close();
+}
+
+/** The channels that are notified of an outage. */
 async function route(api: ApiClient, monitor: string): Promise<string> {
   await ping(api, monitor, '/fail');
   const { id } = await until(`an outage of ${monitor}`, async () =>
@@ -104,6 +112,7 @@ async function route(api: ApiClient, monitor: string): Promise<string> {
   await until(`the alert of ${monitor}`, () => listNotified('incident.opened')[0]);
   await ping(api, monitor, '');
   await until(`the recovery of ${monitor}`, () => listNotified('incident.resolved')[0]);
+  await untilAllIsSent();
   return listNotified('incident.opened').join();
 }
 
@@ -114,7 +123,9 @@ async function judgeCorpus(api: ApiClient): Promise<Record<string, string>> {
     ...judgeEach('target', Object.keys(targets), (id) => judgeTarget(api, id)),
     ...judgeEach('ping', PINGS, (rest) => ping(api, 'pinged', rest)),
     ...judgeEach('route', Object.keys(ROUTED), (id) => route(api, id)),
-    ...judgeEach('setting', Object.keys(SETTINGS), (name) => SETTINGS[name]!.observe(api.url)),
+    ...judgeEach('setting', Object.keys(SETTINGS), (name) =>
+      until(`the effect of ${name}`, () => SETTINGS[name]!.observe(api.url)),
+    ),
   ]);
   return Object.fromEntries(entries);
 }
@@ -172,5 +183,7 @@ test.skipIf(isSkipped)('an upgrade changes only what is listed', async () => {
   const differences = Object.entries(await judgeCorpus(api)).flatMap(([name, now]) =>
     now === before[name] ? [] : `${name}: ${before[name]} -> ${now}`,
   );
-  expect(differences.toSorted()).toEqual(Object.values(DIFFERENCES).flat().toSorted());
+  expect(differences.toSorted(), differences.join('; ')).toEqual(
+    Object.values(DIFFERENCES).flat().toSorted(),
+  );
 });

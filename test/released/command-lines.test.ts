@@ -49,6 +49,7 @@ beforeAll(async () => {
     expect(status, JSON.stringify(body)).toBe(201);
   }
   incident = (await new Outages(network).incidentOf('shop', 'open')).id;
+  await until('a round of the limited monitor', async () => (await api.rounds('limited')).data[0]);
   const sql = new Sql(network.databaseUrl);
   // Nothing is really wrong, so the coordinator would end these notices.
   await sql.rows('create rule stay_open as on update to notice do instead nothing');
