@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import type { ProjectConfig } from 'vitest/node';
-import { listTestFiles, startsServer } from './scripts/tests/files.mjs';
-import { WORKERS } from './scripts/tests/scheduling.mjs';
+import { listTestFiles, startsServer } from './scripts/tests/files.ts';
+import { WORKERS } from './scripts/tests/scheduling.ts';
 import { isLongRun } from './test/support/long-run.ts';
 
 const SOURCE = /^(.*\/packages\/(?!console\/)[^/]+)\/src\/(.+)\.ts$/;
@@ -56,6 +56,7 @@ const shared = {
   tags: [
     { name: 'main' },
     { name: 'scenario' },
+    { name: 'soak' },
     { name: 'timed' },
     { name: 'alone' },
     { name: 'long', ...(isLongRun ? {} : { skip: true }) },

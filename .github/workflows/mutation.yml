@@ -18,4 +18,4 @@ jobs:
         with:
           persist-credentials: false
       - run: npm ci
-      - run: npm run mutate
+      - run: npx vitest run --config test/mutation/vitest.config.ts

@@ -1,4 +1,5 @@
 // @module-tag scenario
+// @module-tag soak
 /** A server with its own agent gets regions by `regions add`, and a customer gets the proof of an outage there. */
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import type { JoinTokenResource, SignInCode, SystemResource } from '@trustmonitor/protocol';

@@ -1,5 +1,6 @@
 /** docs/agents.md on two machines without a service manager. Each test continues the one before it. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { cp, mkdir, readFile, readlink, rm, symlink, writeFile } from 'node:fs/promises';
 import type { JoinTokenResource, SignInCode } from '@trustmonitor/protocol';

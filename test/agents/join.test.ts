@@ -3,6 +3,7 @@
  * witnesses and is revoked. First through the CLI, then through the console.
  */
 // @module-tag scenario
+// @module-tag soak
 import { readFile, writeFile } from 'node:fs/promises';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,5 +1,6 @@
 /** Real agents notify a marked channel when the server is lost. */
 // @module-tag scenario
+// @module-tag soak
 import { existsSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createServer } from 'node:net';

@@ -1,5 +1,6 @@
 /** A server with its own agent gets an office, whose agent reaches it through a line that records every byte. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';

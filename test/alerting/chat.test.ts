@@ -1,5 +1,6 @@
 /** A click in Slack, with the built program and a real browser: its loader must find Slack's library. */
 // @module-tag scenario
+// @module-tag soak
 import type { UserLink } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,5 +1,6 @@
 /** In a real browser: a rotation gets hours, an escalation repeats, and an incident is escalated by hand. */
 // @module-tag scenario
+// @module-tag soak
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';

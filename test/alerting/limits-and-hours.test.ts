@@ -1,5 +1,6 @@
 /** The forms of a limited channel and of a rule's hours, in a real browser on a real server. */
 // @module-tag scenario
+// @module-tag soak
 import { readFile } from 'node:fs/promises';
 import { because } from '@trustmonitor/testkit';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';

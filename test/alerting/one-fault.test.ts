@@ -1,5 +1,6 @@
 /** A night in which a gateway takes every service with it, in a real browser: the messages and the clicks that it costs. */
 // @module-tag scenario
+// @module-tag soak
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';

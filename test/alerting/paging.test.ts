@@ -1,5 +1,6 @@
 /** Paging in a real browser: from joining to an escalation, and from the page on a phone to a posted update. */
 // @module-tag scenario
+// @module-tag soak
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { Server, connect } from 'node:net';

@@ -1,5 +1,6 @@
 /** What the person on call sees first, on the demo's stack: the rotation, then an outage from its alert to its proof. */
 // @module-tag scenario
+// @module-tag soak
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';

@@ -1,4 +1,5 @@
 /** Alerts → Review and `alerts review`, on a past of noisy monitors. */
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';

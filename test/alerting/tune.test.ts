@@ -1,5 +1,6 @@
 /** A noisy monitor is tuned, and edits are tried on its past, in a real browser and on the command line. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,5 +1,6 @@
 /** Twins on real agents and real targets: each is predicted from the other's past, and compared with its own inbox. */
 // @module-tag long
+// @module-tag soak
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';

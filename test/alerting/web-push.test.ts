@@ -1,4 +1,5 @@
 // @module-tag scenario
+// @module-tag soak
 /// <reference lib="dom" />
 /**
  * Web push in a real browser under the console's security policy: the button, the service worker

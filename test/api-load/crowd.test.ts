@@ -1,6 +1,7 @@
 /** Every route under a crowd, and a storm of alerts, while outages are staged. `npm run bench -- crowd` measures the times. */
 // @module-tag scenario
 // @module-tag alone
+// @module-tag soak
 import { expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
 import { listMissed, pageDuring, startBusyNetwork } from './support/busy-network.ts';

@@ -1,5 +1,6 @@
 /** An agent from the installer has no browser until its operator adds one. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';

@@ -1,5 +1,6 @@
 /** Combining monitors in a real browser, and the pages of the composite. */
 // @module-tag scenario
+// @module-tag soak
 import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';

@@ -1,4 +1,5 @@
 // @module-tag scenario
+// @module-tag soak
 /** A ping's figures, from a real agent to the monitor's page. */
 import { whyNoPing } from '@trustmonitor/probes';
 import type { SignInCode } from '@trustmonitor/protocol';

@@ -1,5 +1,6 @@
 /** Debian's check_pgsql against a real PostgreSQL, from three regions with separate roles. */
 // @module-tag scenario
+// @module-tag soak
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

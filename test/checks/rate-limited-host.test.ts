@@ -1,5 +1,6 @@
 /** Many names on one server, behind a real nginx with a common rate limit. */
 // @module-tag scenario
+// @module-tag soak
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

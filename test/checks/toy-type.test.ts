@@ -1,5 +1,6 @@
 /** A check type that consists of two files and two index lines works everywhere: see toy-type/hooks.mjs. */
 // @module-tag scenario
+// @module-tag soak
 import { listen } from '@trustmonitor/testkit/targets';
 import { build } from 'esbuild';
 import { execFile } from 'node:child_process';

@@ -1,5 +1,6 @@
 /** Values with three real regions: each real change is one message, and there is no other. */
 // @module-tag scenario
+// @module-tag soak
 import type { RequestListener } from 'node:http';
 import {
   readTextValues,

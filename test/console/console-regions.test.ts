@@ -1,5 +1,6 @@
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 /** Regional outages with real agents, in real time, as the team and its customers see them. */
 import type { SignInCode } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';

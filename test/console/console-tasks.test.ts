@@ -1,5 +1,6 @@
 /** Measures clicks and seconds for common console tasks: see docs/benchmarks/console.md. */
 // @module-tag scenario
+// @module-tag soak
 import { exec, execFile } from 'node:child_process';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /** The everyday views of the console, in a real browser on a real network with an invented past. */
 // @module-tag scenario
+// @module-tag soak
 import { readFile } from 'node:fs/promises';
 import type { MonitorResource, SignInCode, StatusPage } from '@trustmonitor/protocol';
 import { afterAll, describe, expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /** Moving, renaming, rescheduling and cloning in a real browser. */
 // @module-tag scenario
+// @module-tag soak
 import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';

@@ -1,5 +1,6 @@
 /** The forms for channels, routing, monitors, SLOs, maintenance and updates, in a real browser on a real server. */
 // @module-tag scenario
+// @module-tag soak
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

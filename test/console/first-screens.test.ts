@@ -1,5 +1,6 @@
 /** What the overview, a monitor's page and "Add monitor" show without scrolling, on a real server. */
 // @module-tag scenario
+// @module-tag soak
 import type { SignInCode, UserLink } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import type { Locator } from 'playwright-core';

@@ -1,5 +1,6 @@
 /** Walks every page and form of the console, with one region: the counts of entries and fields, and the words. */
 // @module-tag scenario
+// @module-tag soak
 import { readFile } from 'node:fs/promises';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,5 +1,6 @@
 /** A team's first day in a real browser, with Chromium's virtual authenticator, and on the command line. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';

@@ -1,5 +1,6 @@
 /** The image's life, by the commands of docs/container.md. Each test continues where the one before it ended. */
 // @module-tag scenario
+// @module-tag soak
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';

@@ -1,5 +1,6 @@
 /** Helm installs and upgrades the chart at a real kube-apiserver, which enforces Pod Security "restricted". */
 // @module-tag scenario
+// @module-tag soak
 import { execFile, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';

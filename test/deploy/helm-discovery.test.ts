@@ -1,5 +1,6 @@
 /** The chart's discoverer, and its rights. */
 // @module-tag scenario
+// @module-tag soak
 import { beforeEach, expect, test } from 'vitest';
 import { KINDS } from '../../packages/cli/src/discovery/kubernetes/kinds.ts';
 import { containersOf, helm, ofKind, render } from './support/chart.ts';

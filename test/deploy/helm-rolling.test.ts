@@ -1,5 +1,6 @@
 /** Replaces real coordinators as a kubelet does with the chart's pods, while clients write through a Service. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

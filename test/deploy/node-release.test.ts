@@ -1,5 +1,6 @@
 /** The Node.js of archives, from a local site that is signed as nodejs.org is. */
 // @module-tag scenario
+// @module-tag soak
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

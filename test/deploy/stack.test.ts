@@ -4,6 +4,7 @@
  * agent is behind a leaf server (deploy/nats/leaf.conf). Only addresses and folders differ.
  */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';

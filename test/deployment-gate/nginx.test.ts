@@ -1,6 +1,7 @@
 /** Real clients go through a real nginx to a service that is broken in many ways, and count what they get. */
 // @module-tag scenario
 // @module-tag alone
+// @module-tag soak
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { createServer, get, type ClientRequest, type ServerResponse } from 'node:http';

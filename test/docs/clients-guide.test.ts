@@ -1,5 +1,6 @@
 /** Walks docs/tutorials/clients.md in a browser. With `TM_SCREENSHOTS=docs/images` it takes the guide's pictures. */
 // @module-tag scenario
+// @module-tag soak
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type {

@@ -1,5 +1,6 @@
 /** Mistakes are corrected in the console and on the command line, and the previous release accepts what is signed. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

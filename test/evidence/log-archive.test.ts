@@ -1,5 +1,6 @@
 /** An outsider audits a log whose batches have expired and whose tiles are archived. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { TILE_WIDTH } from '@trustmonitor/evidence';

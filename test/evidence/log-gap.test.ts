@@ -1,5 +1,6 @@
 /** The log goes on after a database is loaded from a copy that is older than what the witnesses saw. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,6 @@
 /** The transparency log under audit, direct database tampering and rollback. */
 // @module-tag scenario
+// @module-tag soak
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /** "If witnesses are lost permanently" in docs/log.md: a server and its only other agent are both lost. */
 // @module-tag scenario
+// @module-tag soak
 import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';

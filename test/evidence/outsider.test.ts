@@ -1,5 +1,6 @@
 /** Evidence for a third party who distrusts the operator: rules, timestamps, a PDF and an audit. */
 // @module-tag scenario
+// @module-tag soak
 import { machineId } from '@trustmonitor/bus';
 import type {
   Bundle,

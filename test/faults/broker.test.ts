@@ -1,6 +1,7 @@
 /** The broker crashes, loses its data, hangs, stays down or becomes unreachable. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { setTimeout as pause } from 'node:timers/promises';
 import { LOSSES, startFaultProxy, type FaultProxy, type Loss } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,6 +1,7 @@
 /** One or all regions lose outbound connectivity. Canaries detect it and prevent false alerts. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { startFaultProxy, type FaultProxy, type Toxics } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';

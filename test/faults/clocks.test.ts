@@ -1,6 +1,7 @@
 /** Wall clocks step, on some machines or all, while processes run or between two runs. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';

@@ -1,6 +1,7 @@
 /** Two coordinators on a cluster of three brokers. One broker is lost, or loses only its routes. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { shardOf, type HealthResource } from '@trustmonitor/protocol';
 import { startFaultProxy, type FaultProxy, type Loss } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';

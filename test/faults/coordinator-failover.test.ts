@@ -4,6 +4,7 @@
  */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,5 +1,6 @@
 /** A coordinator that starts after an asynchronous failover knows nothing of the lost messages until a peer restores them. */
 // @module-tag scenario
+// @module-tag soak
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { startReceiver } from '../support/receiver.ts';

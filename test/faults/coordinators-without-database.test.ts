@@ -4,6 +4,7 @@
  */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';

@@ -4,6 +4,7 @@
  */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';

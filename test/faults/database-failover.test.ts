@@ -1,6 +1,7 @@
 /** A whole network on PostgreSQL as providers run it: TLS, PgBouncer in transaction mode, a standby, a failover. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

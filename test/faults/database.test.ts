@@ -1,6 +1,7 @@
 /** PostgreSQL crashes, stalls, runs out of connections, or stays down while agents keep probing. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { setTimeout as pause } from 'node:timers/promises';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /** A whole stack on a small disk, with two agents on their own: the disks fill, and the coordinator hangs. */
 // @module-tag scenario
 // @module-tag alone
+// @module-tag soak
 import { spawnSync } from 'node:child_process';
 import { chmod, mkdtemp, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,6 @@
 /** The exercises of deploy/game-day, on the stack that `npm start` runs. */
 // @module-tag scenario
+// @module-tag soak
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

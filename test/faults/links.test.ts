@@ -1,6 +1,7 @@
 /** A seed gives each of five regions another trouble at once: four bad links, and agents that come and go. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import type { RegionResource } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { startInternet, whyNoInternet } from '@trustmonitor/testkit/internet';

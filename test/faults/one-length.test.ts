@@ -1,6 +1,7 @@
 /** A real server is killed while three real agents go on checking. The previous release then verifies what it signs. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

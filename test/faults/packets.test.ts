@@ -1,6 +1,7 @@
 /** Kernel routers black-hole or randomly drop a region's packets. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { setTimeout as pause } from 'node:timers/promises';
 import { because, testNats } from '@trustmonitor/testkit';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';

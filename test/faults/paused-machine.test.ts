@@ -1,5 +1,6 @@
 /** A virtual machine wakes: its wall clock jumps, and its uptime does not. */
 // @module-tag scenario
+// @module-tag soak
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';

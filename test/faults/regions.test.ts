@@ -1,6 +1,7 @@
 /** Five regions at 20 to 300 ms, on the small internet: their own faults, a regional outage, and a server that is cut off. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { because, testNats } from '@trustmonitor/testkit';
 import { startInternet, whyNoWideInternet } from '@trustmonitor/testkit/internet';
 import { until } from '@trustmonitor/testkit/until';

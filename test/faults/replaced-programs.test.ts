@@ -1,5 +1,6 @@
 /** A security update replaces the programs under a running stack. They are copies, so the machine's own stay as they are. */
 // @module-tag scenario
+// @module-tag soak
 import { chmod, copyFile, cp, mkdtemp, readFile, readlink, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';

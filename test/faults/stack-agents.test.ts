@@ -1,5 +1,6 @@
 /** The agents of `up` come back by themselves: its own, and those that joined. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';

@@ -1,6 +1,7 @@
 /** Under `up`, every process has the server's clock, so no other clock can correct it. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { join, resolve } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';

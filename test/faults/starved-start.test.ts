@@ -1,6 +1,7 @@
 /** A stack comes back from a power cut with a twentieth of a core, while many of its monitors are down. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /** Real outages of every kind, and how soon and how accurately they are reported. */
 // @module-tag scenario
 // @module-tag alone
+// @module-tag soak
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';

@@ -1,6 +1,7 @@
 /** Two coordinators as processes: one is killed, or paused, in the middle of an incident. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { readFile } from 'node:fs/promises';
 import { SHARD_COUNT, shardOf, type RootFile } from '@trustmonitor/protocol';
 import { verifyBundle } from '@trustmonitor/evidence';

@@ -4,6 +4,7 @@
  */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@trustmonitor/testkit/until';
 import { within } from '@trustmonitor/timeouts';

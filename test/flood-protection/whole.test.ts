@@ -2,6 +2,7 @@
 // @module-tag scenario
 // @module-tag long
 // @module-tag alone
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /** The same checks on an agent, a Worker in `workerd`, the Lambda handler and the relay: never the opposite verdict. */
 // @module-tag scenario
+// @module-tag soak
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

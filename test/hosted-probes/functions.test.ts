@@ -1,5 +1,6 @@
 /** From `trustmonitor agents function` to signed evidence, on a strict network with a log. */
 // @module-tag scenario
+// @module-tag soak
 import { readFile, stat } from 'node:fs/promises';
 import type { IncidentStatement } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,5 +1,6 @@
 /** Real processes and targets that hang, fail now and then, or change how they fail. */
 // @module-tag scenario
+// @module-tag soak
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

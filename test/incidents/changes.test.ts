@@ -3,6 +3,7 @@
  * `docs/edits.md` run concurrently on one stack. Expected outcomes come from the state machine.
  */
 // @module-tag scenario
+// @module-tag soak
 import { CHANGE_NAMES, effectOf, type ChangeName } from '@trustmonitor/alerting';
 import { parseUptimeStatement, payloadOf } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, type ReportFile, type UptimePredicate } from '@trustmonitor/protocol';

@@ -3,6 +3,7 @@
  * retention of raw rows.
  */
 // @module-tag scenario
+// @module-tag soak
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { applyRetention } from '../../packages/coordinator/src/history/retention/drop-expired.ts';

@@ -1,6 +1,7 @@
 /** One fault under 1,000 monitors, with real agents and the default interval. */
 // @module-tag scenario
 // @module-tag long
+// @module-tag soak
 import { until } from '@trustmonitor/testkit/until';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,5 +1,6 @@
 /** `discover docker` as a process, between a Docker socket and a real network. */
 // @module-tag scenario
+// @module-tag soak
 import type { MonitorResource } from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { monitorsOf, startDiscoverer } from '../support/discoverer.ts';

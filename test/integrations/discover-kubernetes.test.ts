@@ -1,5 +1,6 @@
 /** `discover kubernetes` with the chart's rights, between a real kube-apiserver and a real network. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';

@@ -3,6 +3,7 @@
  * The short form takes every sixth type of check and of channel.
  */
 // @module-tag scenario
+// @module-tag soak
 import { branchesOf } from '@trustmonitor/import/monitors-file';
 import { RESOURCE_KINDS, type PlanResult } from '@trustmonitor/protocol';
 import { afterAll, describe, expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /** The provider in workspaces that change, and that share a server. */
 // @module-tag scenario
+// @module-tag soak
 import type { MonitorResource, RoutingResource } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /**
- * Mutation testing: `npm run mutate`. `TM_MUTATE=quorum/src/regions,verify/votes` takes only sources with such a path.
+ * Mutation testing: `npx vitest run --config test/mutation/vitest.config.ts`.
+ * `TM_MUTATE=quorum/src/regions,verify/votes` takes only sources with such a path.
  *
  * Stryker starts the test files again for each mutant. Here a test is repeated within its process, and only for the
  * mutants that change one of its values, so that thousands of them take minutes.
@@ -110,7 +111,7 @@ export default defineConfig({
       'test/mutation/repeat-tests.ts',
     ],
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
-    tags: ['scenario', 'long', 'timed', 'alone'].map((name) => ({ name, skip: true })),
+    tags: ['scenario', 'soak', 'long', 'timed', 'alone'].map((name) => ({ name, skip: true })),
     // One process, which remembers the mutants that are dead.
     isolate: false,
     maxWorkers: 1,

@@ -6,6 +6,7 @@
  */
 // @module-tag scenario
 // @module-tag alone
+// @module-tag soak
 import { because, createTestDatabase, testNats } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { say } from '../faults/support/scale.ts';

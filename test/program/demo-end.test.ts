@@ -1,5 +1,6 @@
 /** From the demo to a server of one's own. */
 // @module-tag scenario
+// @module-tag soak
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

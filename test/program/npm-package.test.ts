@@ -1,5 +1,6 @@
 /** The npm package as users get it: packed, unpacked into an empty folder, and run there. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { readFile, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

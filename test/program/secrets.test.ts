@@ -4,6 +4,7 @@
  * CLI.
  */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

@@ -1,5 +1,6 @@
 /** Starts of `trustmonitor up` that meet another stack, or the compiled code of an earlier run. */
 // @module-tag scenario
+// @module-tag soak
 import { chmod, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

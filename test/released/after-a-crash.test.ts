@@ -1,5 +1,6 @@
 /** The previous release must find exact states after a crash of this release, and beside it. */
 // @module-tag scenario
+// @module-tag soak
 import { uuid7Time } from '@trustmonitor/protocol';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';

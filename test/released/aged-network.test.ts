@@ -3,6 +3,7 @@
  * day's fingerprint.
  */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

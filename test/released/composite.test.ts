@@ -1,5 +1,6 @@
 /** A composite beside the previous release, and after a rollback to it. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { shardOf } from '@trustmonitor/protocol';

@@ -1,5 +1,6 @@
 /** A network in the middle of an upgrade, in either order. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

@@ -1,5 +1,6 @@
 /** Open alerts go through a rolling upgrade, and then through a rollback. */
 // @module-tag scenario
+// @module-tag soak
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';

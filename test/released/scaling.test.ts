@@ -1,5 +1,6 @@
 /** Agents scale out and in, and the previous release's verifier accepts the evidence that is made meanwhile. */
 // @module-tag scenario
+// @module-tag soak
 import { readFile, writeFile } from 'node:fs/promises';
 import {
   isEphemeral,

@@ -1,5 +1,6 @@
 /** The verifier in Python and ours give a bundle the same grade. */
 // @module-tag scenario
+// @module-tag soak
 import { noteKeyOf, verifyBundle, vouchedRing } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { execFileSync, spawnSync } from 'node:child_process';

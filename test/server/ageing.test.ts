@@ -1,5 +1,6 @@
 /** A server gets old. Each era has an outage, and begins with a suspend or with a boot. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';

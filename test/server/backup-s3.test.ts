@@ -1,5 +1,6 @@
 /** Backups in a real S3-compatible server, SeaweedFS, which checks every signature. */
 // @module-tag scenario
+// @module-tag soak
 import { spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,5 +1,6 @@
 /** The console, live events and an agent behind each proxy of the manual, with compression and otherwise its defaults. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';

@@ -1,5 +1,6 @@
 /** Restores of a server whose own agent is a witness: alone, and with an agent on another machine. */
 // @module-tag scenario
+// @module-tag soak
 import { copyFile, readdir, rm, writeFile } from 'node:fs/promises';
 import type { Envelope } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';

@@ -3,6 +3,7 @@
  * reach nothing of it but that port, through a forward proxy.
  */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { appendFile, chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

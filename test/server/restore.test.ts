@@ -3,6 +3,7 @@
  * command on a new one, and the next outage. `test/systemd-install` does the same with systemd.
  */
 // @module-tag scenario
+// @module-tag soak
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';

@@ -1,5 +1,6 @@
 /** `server add-browser` on a server in a scratch folder, and the units that it writes under systemd. */
 // @module-tag scenario
+// @module-tag soak
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { appendFile, readdir, readFile } from 'node:fs/promises';

@@ -4,6 +4,7 @@
  * does the same with packages and systemd.
  */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import {

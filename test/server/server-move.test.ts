@@ -1,5 +1,6 @@
 /** Follows "Move from a single server" of docs/own-servers.md. Only addresses and folders differ. */
 // @module-tag scenario
+// @module-tag soak
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

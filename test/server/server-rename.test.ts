@@ -1,5 +1,6 @@
 /** An installed server whose agents never connect, follow a rename and a restore, and join again. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

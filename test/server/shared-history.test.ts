@@ -1,5 +1,6 @@
 /** Three coordinators as processes share rollups and packing, and one is killed in the middle of its part. */
 // @module-tag scenario
+// @module-tag soak
 import { HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';

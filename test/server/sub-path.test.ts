@@ -1,5 +1,6 @@
 /** The console, status pages and the API under a sub-path, behind real proxies and in a real browser. */
 // @module-tag scenario
+// @module-tag soak
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `npm run sim`: runs many seeds of a scenario, or replays one. */
+/** `npm run bench -- sim`: runs many seeds of a scenario, or replays one. */
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { Journal } from './kernel/journal.ts';
@@ -11,11 +11,11 @@ const DEFAULT_SEEDS = 100;
 const LONG_SEEDS = 1_000;
 const LONG_ROUNDS = 1e8;
 
-const USAGE = `npm run sim -- [--scenario ${Object.keys(SCENARIOS).join('|')}] [--seed N] [--rounds M]
+const USAGE = `npm run bench -- sim [--scenario ${Object.keys(SCENARIOS).join('|')}] [--seed N] [--rounds M]
 
-       npm run sim -- --stats all|${Object.keys(EXPERIMENTS).join('|')} [--seed N] [--rounds M]
-       npm run sim -- --long
-       npm run sim -- --monitors 200000 [--seed N]
+       npm run bench -- sim --stats all|${Object.keys(EXPERIMENTS).join('|')} [--seed N] [--rounds M]
+       npm run bench -- sim --long
+       npm run bench -- sim --monitors 200000 [--seed N]
 
 --seed N    the first seed (default 1)
 --rounds M  how many seeds, from N on (default 100; 1 replays one); with --stats, how many rounds
@@ -24,7 +24,7 @@ const USAGE = `npm run sim -- [--scenario ${Object.keys(SCENARIOS).join('|')}] [
 --list      the names of the scenarios
 --long      every scenario over 1,000 seeds, each run twice, and every experiment over 10^8 rounds`;
 
-export function main(args: readonly string[]): number {
+function main(args: readonly string[]): number {
   const { values } = parseArgs({
     args: [...args],
     options: {
@@ -130,7 +130,7 @@ function printBreach(name: string, { seed, events, breach }: Outcome): void {
   print(`the last ${breach.latest.length} events:`);
   for (const line of breach.latest) print(`  ${line}`);
   print(`${name}: seed ${seed}, event ${events}: ${breach.error.message}`);
-  print(`again: npm run sim -- --scenario ${name} --seed ${seed} --rounds 1`);
+  print(`again: npm run bench -- sim --scenario ${name} --seed ${seed} --rounds 1`);
 }
 
 function quantile(values: readonly number[], share: number): number {
@@ -141,3 +141,5 @@ function quantile(values: readonly number[], share: number): number {
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
+
+process.exitCode = main(process.argv.slice(2));

@@ -1,4 +1,4 @@
-/** Every scenario of the simulator over many seeds. `npm run sim -- --scenario NAME --seed N --rounds 1` replays one with its log. */
+/** Every scenario of the simulator over many seeds. `npm run bench -- sim --scenario NAME --seed N --rounds 1` replays one with its log. */
 // @module-tag scenario
 import { expect, test } from 'vitest';
 import { isLongRun, listSeeds } from '../support/long-run.ts';

@@ -1,4 +1,4 @@
-/** The simulator over a few seeds; `npm run sim` is for many. */
+/** The simulator over a few seeds; `npm run bench -- sim` is for many. */
 import { expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
 import type { Invariant } from './check/breach.ts';

@@ -1,5 +1,6 @@
 /** A status page as its readers get it: in Newsboat, and in Chromium behind a cache of nginx. */
 // @module-tag scenario
+// @module-tag soak
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';

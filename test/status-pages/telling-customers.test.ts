@@ -1,5 +1,6 @@
 /** Telling customers in a real browser: the clicks it takes, and every page at 1440 and 390 px. */
 // @module-tag scenario
+// @module-tag soak
 import type { Page } from 'playwright-core';
 import { because } from '@trustmonitor/testkit';
 import { freePort, startHttpTarget } from '@trustmonitor/testkit/targets';

@@ -5,6 +5,7 @@
  */
 // @module-tag scenario
 // @module-tag long
+// @module-tag soak
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { identityOf, makeCertificate } from '@trustmonitor/servers';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /** The gate runs as few files at once as keep the cores busy. */
 import { expect, test } from 'vitest';
-import { Admission } from '../../scripts/tests/admission.mjs';
+import { Admission } from '../../scripts/tests/admission.ts';
 
 const [IDLE, BUSY, FULL] = [1, 0.2, 0];
 

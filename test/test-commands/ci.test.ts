@@ -81,7 +81,7 @@ describe('a skip', () => {
     'other-file': `test('x', ({ skip }) => skip('needs a Mac'));`,
   };
   const allowed = {
-    'scripts/tests/allowed-skips.mjs': `export const ALLOWED_SKIPS = { 'test/sim/listed.test.ts': ['needs a Mac'] };`,
+    'scripts/tests/allowed-skips.ts': `export const ALLOWED_SKIPS = { 'test/sim/listed.test.ts': ['needs a Mac'] };`,
     'test/sim/listed.test.ts': testFile(SKIPS['other-file'], 'scenario'),
     'test/sim/long.test.ts': testFile(
       `${PASSES} test('x', ${tagged('long')}, () => {}); describe.skipIf(true)('y', ${tagged('long')}, () => {});`,

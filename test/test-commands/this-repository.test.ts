@@ -2,11 +2,11 @@
 // @module-tag main
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ALLOWED_SKIPS } from '../../scripts/tests/allowed-skips.mjs';
-import { runVitest } from '../../scripts/tests/run-vitest.mjs';
-import { listTestFiles, readSource } from '../../scripts/tests/files.mjs';
-import { MAIN } from '../../scripts/tests/selection.mjs';
-import { TestSummary } from '../../scripts/tests/summary.mjs';
+import { ALLOWED_SKIPS } from '../../scripts/tests/allowed-skips.ts';
+import { runVitest } from '../../scripts/tests/run-vitest.ts';
+import { listTestFiles, readSource } from '../../scripts/tests/files.ts';
+import { GATE, MAIN } from '../../scripts/tests/selection.ts';
+import { TestSummary } from '../../scripts/tests/summary.ts';
 
 test('a name that matches no file is refused, also beside one that does', async () => {
   await expect(
@@ -25,6 +25,12 @@ test('`npm test` has the unit tests, the simulator, the released surface and the
       'test/incidents/main-job.test.ts',
     ]),
   );
+});
+
+test('the gate has a file from each folder of test/', () => {
+  const listFolders = (files: string[]) =>
+    new Set(files.flatMap((file) => /^test\/[^/]+/.exec(file) ?? []));
+  expect(listFolders(listTestFiles().filter(GATE.hasFile))).toEqual(listFolders(listTestFiles()));
 });
 
 test('an unhandled error fails the run, and is named with its file', () => {

@@ -20,7 +20,9 @@ export function runExperiments(
     const figures: readonly Figure[] = run(seed, rounds);
     const seconds = ((nowMs() - beganAt) / 1_000).toFixed(1);
     print(`\n## ${name}: ${title}\n`);
-    print(`\`npm run sim -- --stats ${name} --seed ${seed} --rounds ${rounds}\`: ${seconds} s\n`);
+    print(
+      `\`npm run bench -- sim --stats ${name} --seed ${seed} --rounds ${rounds}\`: ${seconds} s\n`,
+    );
     for (const line of [...HEADER, ...figures.map(row)]) print(line);
   }
 }

@@ -13,7 +13,7 @@ const SKELETON = {
   'package.json': '{ "type": "module", "version": "1.0.0" }',
   'scripts/start/bootstrap.mjs': 'export async function bootstrap() {}',
   'scripts/judges/main.mjs': 'export async function installJudges() {}',
-  'vitest.config.ts': `const tags = [{ name: 'scenario' }, { name: 'long', skip: process.env.TM_LONG !== '1' }];
+  'vitest.config.ts': `const tags = [{ name: 'scenario' }, { name: 'soak' }, { name: 'long', skip: process.env.TM_LONG !== '1' }];
     export default { cacheDir: '.cache/vite', test: { tags, setupFiles: ['test/support/stop-on-interrupt.ts'], maxWorkers: 1, testTimeout: 0 } };`,
 };
 
@@ -61,7 +61,8 @@ export function plant(files: Readonly<Record<string, string>>) {
   /** Starts a script such as `tests/all --shard=1/2`. */
   const start = (command: string, env: NodeJS.ProcessEnv = {}) => {
     const [script, ...args] = command.split(' ');
-    const child = spawn(process.execPath, [`scripts/${script}.mjs`, ...args], {
+    const [path = ''] = fs.globSync(`scripts/${script}.{ts,mjs}`, { cwd: root });
+    const child = spawn(process.execPath, [path, ...args], {
       cwd: root,
       env: { ...base, ...env },
       detached: true,

@@ -1,6 +1,7 @@
 /** With 14 days of 1,000 monitors, any period of one opens in half a second, and holds up no page. */
 // @module-tag long
 // @module-tag alone
+// @module-tag soak
 import { loadavg } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { DAY_MS, HOUR_MS, formatTimestamp } from '@trustmonitor/protocol';

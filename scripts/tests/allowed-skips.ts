@@ -5,7 +5,7 @@
  * By file, the reasons that its tests pass to `skip`. A reason from `because` cannot be listed: it belongs to the whole
  * file, and would excuse every other skip in it.
  */
-export const ALLOWED_SKIPS = {
+export const ALLOWED_SKIPS: Readonly<Record<string, readonly string[]>> = {
   // Neither Debian 12 nor conda-forge has these programs.
   'test/evidence/outsider.test.ts': ['needs litewitness, witnessctl and ssh-agent'],
 

@@ -3,7 +3,7 @@
 // No fixed number suits both kinds of file. Few leave the cores idle while networks wait out a deadline.
 // Many starve those networks, which then need more CPU time in all, because they go on checking while they wait.
 import { availableParallelism, cpus } from 'node:os';
-import { clearInterval, setInterval } from 'node:timers';
+import type { PoolOptions, PoolRunnerInitializer, WorkerRequest } from 'vitest/node';
 
 const FEWEST_FILES = availableParallelism();
 /** Bounded, because files that wait together may all start to compute. */
@@ -15,19 +15,19 @@ const [ROOMY_CORES, CROWDED_CORES] = [0.3, 0.05];
 
 /** A queue of files that have a worker and wait for their start. */
 export class Admission {
-  #running = new Set();
-  #waiting = new Set();
-  #fewest;
-  #limit;
+  readonly #running = new Set<() => void>();
+  readonly #waiting = new Set<() => void>();
+  readonly #fewest: number;
+  #limit: number;
 
-  /** @param {number} fewest so many run however busy the machine is */
-  constructor(fewest) {
+  /** @param fewest so many run however busy the machine is */
+  constructor(fewest: number) {
     this.#fewest = fewest;
     this.#limit = fewest;
   }
 
   /** Calls `start` in its turn. Returns a function to call when the file ends or is abandoned. */
-  enter(start) {
+  enter(start: () => void): () => void {
     this.#waiting.add(start);
     this.#fill();
     return () => {
@@ -38,13 +38,13 @@ export class Admission {
   }
 
   /** Takes the latest sample. A lower limit stops no file: the next one that ends is not replaced. */
-  adapt(idleCores) {
+  adapt(idleCores: number): void {
     const step = Number(idleCores > ROOMY_CORES) - Number(idleCores < CROWDED_CORES);
     this.#limit = Math.max(this.#fewest, this.#running.size + step);
     this.#fill();
   }
 
-  #fill() {
+  #fill(): void {
     for (const start of this.#waiting) {
       if (this.#running.size >= this.#limit) return;
       this.#waiting.delete(start);
@@ -57,7 +57,7 @@ export class Admission {
 const readIdleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0);
 
 /** Reports how many cores have idled in each sample. Returns a function that stops it. */
-function watchIdleCores(report) {
+function watchIdleCores(report: (idleCores: number) => void): () => void {
   let last = { idleMs: readIdleMs(), atMs: performance.now() };
   const timer = setInterval(() => {
     const now = { idleMs: readIdleMs(), atMs: performance.now() };
@@ -68,26 +68,33 @@ function watchIdleCores(report) {
 }
 
 /** Calls `run` with options for vitest, whose workers then hold each file until it is admitted. */
-export async function withAdmission(run) {
+export async function withAdmission<T>(
+  run: (options: { pool: PoolRunnerInitializer; maxWorkers: number }) => Promise<T>,
+): Promise<T> {
   // Imported lazily, because `npm ci` may only just have installed it.
   const { ForksPoolWorker } = await import('vitest/node');
   const admission = new Admission(FEWEST_FILES);
   class AdmittedWorker extends ForksPoolWorker {
-    name = 'admitted';
-    #leave = () => undefined;
+    override readonly name = 'admitted';
+    #leave = (): void => undefined;
 
-    async start() {
+    override async start(): Promise<void> {
       await super.start();
-      this.on('message', (message) => message?.type === 'testfileFinished' && this.#leave());
+      this.on('message', (message?: { type?: string }) => {
+        if (message?.type === 'testfileFinished') this.#leave();
+      });
       this.on('exit', () => this.#leave());
     }
 
-    send(message) {
-      if (message?.type === 'run') this.#leave = admission.enter(() => super.send(message));
+    override send(message: WorkerRequest): void {
+      if (message.type === 'run') this.#leave = admission.enter(() => super.send(message));
       else super.send(message);
     }
   }
-  const pool = { name: 'admitted', createPoolWorker: (options) => new AdmittedWorker(options) };
+  const pool = {
+    name: 'admitted',
+    createPoolWorker: (options: PoolOptions) => new AdmittedWorker(options),
+  };
   const stopWatching = watchIdleCores((cores) => admission.adapt(cores));
   return run({ pool, maxWorkers: MOST_FILES }).finally(stopWatching);
 }

@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 import { AGENT_SETTINGS } from '@trustmonitor/agent';
 import { readConfig } from '@trustmonitor/coordinator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readSettings } from './support/env-file.ts';
+import { readSettings } from '../deploy/support/env-file.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const CLI = 'packages/cli/bin/trustmonitor.js';

@@ -1,41 +1,42 @@
 // A vitest reporter for long runs: a line for each file as it ends, and each failure at once.
-import { measureMs } from './result.mjs';
+import type { Reporter, TestCase, TestModule, TestSpecification, Vitest } from 'vitest/node';
+import { measureMs } from './result.ts';
 
-export class Progress {
+type Errors = ReturnType<TestModule['errors']>;
+
+export class Progress implements Reporter {
   #ended = 0;
   #files = 0;
-  #advise;
-  #vitest;
+  readonly #advise: (file: string) => string;
+  #vitest: Vitest | undefined;
   #isCancelled = false;
-  #noteCancelled = () => void (this.#isCancelled = true);
+  readonly #noteCancelled = () => void (this.#isCancelled = true);
 
-  /** @param {(file: string) => string} [advise] what to print below a failure */
-  constructor(advise = () => '') {
+  /** @param advise what to print below a failure */
+  constructor(advise: (file: string) => string = () => '') {
     this.#advise = advise;
   }
 
-  onInit(vitest) {
+  onInit(vitest: Vitest): void {
     this.#vitest = vitest;
   }
 
-  onTestRunStart(specifications) {
+  onTestRunStart(specifications: readonly TestSpecification[]): void {
     this.#files = specifications.length;
   }
 
   /** Vitest forgets its listeners after the run's start. Adding this one again changes nothing. */
-  onTestModuleQueued() {
-    this.#vitest.onCancel(this.#noteCancelled);
+  onTestModuleQueued(): void {
+    this.#vitest?.onCancel(this.#noteCancelled);
   }
 
-  /** @param {import('vitest/node').TestCase} test */
-  onTestCaseResult(test) {
+  onTestCaseResult(test: TestCase): void {
     const { state, errors } = test.result();
     if (state === 'failed' && !this.#isCancelled)
       this.#showFailure(test.module, test.fullName, errors);
   }
 
-  /** @param {import('vitest/node').TestModule} module */
-  onTestModuleEnd(module) {
+  onTestModuleEnd(module: TestModule): void {
     if (this.#isCancelled) return;
     const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
     if (errors.length > 0) this.#showFailure(module, 'outside its tests', errors);
@@ -46,7 +47,11 @@ export class Progress {
     say(`${this.#ended}/${this.#files} ${outcome}  ${module.relativeModuleId}`);
   }
 
-  #showFailure({ relativeModuleId: file }, where, errors) {
+  #showFailure(
+    { relativeModuleId: file }: TestModule,
+    where: string,
+    errors: Readonly<Errors>,
+  ): void {
     // The stack of a timeout lacks its message.
     const details = errors.flatMap(({ stack = '', message, diff }) => [
       !stack.includes(message) && message,
@@ -57,9 +62,9 @@ export class Progress {
   }
 }
 
-const inSeconds = (ms) => `${(ms / 1000).toFixed(1).padStart(5)} s`;
+const inSeconds = (ms: number) => `${(ms / 1000).toFixed(1).padStart(5)} s`;
 
 /** Prints a line with the minutes since the command began. */
-export function say(text) {
+export function say(text: string): void {
   process.stdout.write(`[${(process.uptime() / 60).toFixed(1)} min] ${text}\n`);
 }

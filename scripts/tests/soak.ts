@@ -1,18 +1,28 @@
-// `npm run soak`, the search: new seeds, full sizes, limits on time, and seeded delays. By default it makes one pass, of hours.
+// `npm run soak`, the search: every test, also those that the gate leaves out, with new seeds, full sizes, limits on time, and seeded delays.
+// By default it makes one pass, of hours.
 //   -- --minutes=N   makes passes with new seeds, and ends after this time
 //   -- --seed=N      the seed of the first pass
 //   -- FILES...      only the files that have one of these in their path
 //   -- --shard=1/4   a quarter of the files
 import { hash, randomInt } from 'node:crypto';
+import type { CliOptions } from 'vitest/node';
 import { bootstrap } from '../start/bootstrap.mjs';
 import { installJudges } from '../judges/main.mjs';
-import { conclude, runVitest } from './run-vitest.mjs';
+import { conclude, runVitest } from './run-vitest.ts';
 import { runMain } from '../steps.mjs';
-import { startsServer } from './files.mjs';
-import { readOptions, SHARD, takeShard } from './options.mjs';
-import { Progress, say } from './progress.mjs';
-import { EVERYTHING, hasTag, NO_SCENARIOS, selectFiles } from './selection.mjs';
-import { TestSummary } from './summary.mjs';
+import { startsServer } from './files.ts';
+import { readOptions, SHARD } from './options.ts';
+import { Progress, say } from './progress.ts';
+import { asListed, takeShard } from './scheduling.ts';
+import {
+  EVERYTHING,
+  GATE,
+  hasTag,
+  NO_SCENARIOS,
+  selectFiles,
+  type Selection,
+} from './selection.ts';
+import { TestSummary } from './summary.ts';
 
 const OPTIONS = {
   minutes: /^\d+(?:\.\d+)?$/,
@@ -20,11 +30,20 @@ const OPTIONS = {
   shard: SHARD,
 };
 
+interface Stage {
+  readonly title: string;
+  readonly hasFile: (file: string) => boolean;
+  readonly defaults?: CliOptions;
+  readonly selection?: Selection;
+  readonly isDelayed?: boolean;
+  readonly share: number;
+}
+
 /**
  * A pass. With `--minutes`, each stage may take its `share` of the time that is left. Isolated files get a process each, so
  * that hours of accumulated state cannot affect the next.
  */
-const STAGES = [
+const STAGES: readonly Stage[] = [
   {
     title: 'Files with limits on time that need the whole machine',
     hasFile: (file) => hasTag(file, 'alone'),
@@ -57,7 +76,7 @@ await runMain(async () => {
   const endsAtMs = performance.now() + (minutes ?? Infinity) * 60_000;
   const countLeftMs = () => endsAtMs - performance.now();
   const tests = new TestSummary();
-  const repeats = new Set();
+  const repeats = new Set<string>();
   const goesOn = () => countLeftMs() > 0 && !tests.isInterrupted;
   for (let passSeed = seed ?? drawSeed(); goesOn(); passSeed = drawSeed()) {
     for (const stage of STAGES) {
@@ -72,7 +91,12 @@ await runMain(async () => {
   return conclude(tests, { remark: [...repeats].join('\n') });
 });
 
-function runStage({ title, defaults, selection = EVERYTHING, isDelayed }, files, seed, limitMs) {
+function runStage(
+  { title, defaults, selection = EVERYTHING, isDelayed }: Stage,
+  files: readonly string[],
+  seed: number,
+  limitMs: number,
+): Promise<TestSummary> {
   say(`${title}: ${files.length}, with seed ${seed}`);
   process.env.TM_SEED = String(seed);
   process.env.TM_LONG = isDelayed ? '' : '1';
@@ -80,27 +104,32 @@ function runStage({ title, defaults, selection = EVERYTHING, isDelayed }, files,
   else delete process.env.TM_JITTER;
   return runVitest([`--tags-filter=${selection.filter}`, '--passWithNoTests', ...files], {
     selection,
-    isOrdered: true,
+    order: asListed(files),
     limitMs,
     defaults: { reporter: 'minimal', ...defaults },
     observers: [new Progress((file) => writeRepeat(seed, file))],
   });
 }
 
-function writeRepeat(seed, file) {
+function writeRepeat(seed: number, file: string): string {
   return `To repeat it: npm run soak -- --seed=${seed} ${file}`;
 }
 
-function drawSeed() {
+function drawSeed(): number {
   return randomInt(1, 1e9);
 }
 
-function shuffle(files, seed) {
-  const places = new Map(files.map((file) => [file, hash('sha256', `${seed} ${file}`)]));
-  return files.toSorted((a, b) => places.get(a).localeCompare(places.get(b)));
+/** The files that the gate leaves out come first, because a stage may not have time for all. */
+function shuffle(files: readonly string[], seed: number): string[] {
+  const place = (file: string) =>
+    `${Number(GATE.hasFile(file))} ${hash('sha256', `${seed} ${file}`)}`;
+  return files
+    .map((file) => ({ file, place: place(file) }))
+    .toSorted((a, b) => a.place.localeCompare(b.place))
+    .map(({ file }) => file);
 }
 
-function readArguments(args) {
+function readArguments(args: readonly string[]) {
   const { values, paths } = readOptions(
     args,
     OPTIONS,
@@ -108,6 +137,6 @@ function readArguments(args) {
       `The soak does not take "${option}". Write, for example, --minutes=60, --seed=4711 or --shard=1/4.`,
   );
   const files = takeShard(selectFiles(EVERYTHING, paths), values.shard);
-  const toNumber = (text) => (text === undefined ? undefined : Number(text));
+  const toNumber = (text: string | undefined) => (text === undefined ? undefined : Number(text));
   return { minutes: toNumber(values.minutes), seed: toNumber(values.seed), files };
 }

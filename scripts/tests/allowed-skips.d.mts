@@ -1,1 +1,0 @@
-export const ALLOWED_SKIPS: Readonly<Record<string, readonly string[]>>;

@@ -1,2 +1,0 @@
-// For vitest.config.ts.
-export const WORKERS: number;

@@ -1,1 +1,0 @@
-export const MAIN: { hasFile: (file: string) => boolean };
