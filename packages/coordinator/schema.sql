@@ -1604,6 +1604,16 @@ CREATE TABLE log_timestamp (
   CONSTRAINT log_timestamp_pkey PRIMARY KEY (authority, size)
 );
 
+CREATE TABLE mail_limit (
+  login text NOT NULL,
+  period text NOT NULL,
+  recipients integer NOT NULL,
+  stated integer,
+  refused_at timestamp with time zone NOT NULL,
+  CONSTRAINT mail_limit_pkey PRIMARY KEY (login, period),
+  CONSTRAINT mail_limit_period_check CHECK (period = ANY (ARRAY['minute'::text, 'hour'::text, 'day'::text]))
+);
+
 CREATE TABLE mail_login (
   login text NOT NULL,
   next_at timestamp with time zone NOT NULL,
@@ -1620,10 +1630,21 @@ CREATE TABLE mail_pause (
   CONSTRAINT mail_pause_pkey PRIMARY KEY (channel)
 );
 
+CREATE TABLE mail_refusal (
+  line text NOT NULL,
+  page text,
+  recipients integer NOT NULL,
+  since timestamp with time zone NOT NULL,
+  refused_at timestamp with time zone NOT NULL,
+  error text NOT NULL,
+  CONSTRAINT mail_refusal_pkey PRIMARY KEY (line)
+);
+
 CREATE TABLE mail_usage (
   login text NOT NULL,
   hour timestamp with time zone NOT NULL,
   recipients integer NOT NULL,
+  others integer NOT NULL DEFAULT 0,
   CONSTRAINT mail_usage_pkey PRIMARY KEY (login, hour)
 );
 
@@ -2907,6 +2928,7 @@ ALTER TABLE incident ADD CONSTRAINT incident_monitor_fkey FOREIGN KEY (monitor) 
 ALTER TABLE incident_note ADD CONSTRAINT incident_note_declared_fkey FOREIGN KEY (declared) REFERENCES declared_incident(id) ON DELETE CASCADE;
 ALTER TABLE incident_note ADD CONSTRAINT incident_note_incident_fkey FOREIGN KEY (incident) REFERENCES incident(id);
 ALTER TABLE log_entry ADD CONSTRAINT log_entry_kind_check CHECK (kind = ANY (ARRAY['batch'::text, 'record'::text, 'keyring'::text, 'report'::text, 'maintenance'::text, 'decision'::text, 'rule'::text, 'marker'::text])) NOT VALID;
+ALTER TABLE mail_refusal ADD CONSTRAINT mail_refusal_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE maintenance_occurrence ADD CONSTRAINT maintenance_occurrence_window_id_fkey FOREIGN KEY (window_id) REFERENCES maintenance_window(id);
 ALTER TABLE maintenance_part ADD CONSTRAINT maintenance_part_occurrence_fkey FOREIGN KEY (occurrence) REFERENCES maintenance_occurrence(id);
 ALTER TABLE monitor_form ADD CONSTRAINT monitor_form_monitor_fkey FOREIGN KEY (monitor) REFERENCES monitor(id);

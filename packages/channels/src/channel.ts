@@ -2,6 +2,7 @@
 import type { ChannelType, OpenedChannel } from '@trustmonitor/protocol';
 import type { OutboundClient } from '@trustmonitor/outbound';
 import type { Story } from './story.ts';
+import type { LimitPeriod } from './smtp-refusals.ts';
 
 export interface Message<Payload = { readonly type: string }> {
   /** Stable over all attempts: the receiver's idempotency key. */
@@ -102,6 +103,8 @@ export interface FailedDelivery extends FollowUps {
   readonly retryAfterSeconds: number | null;
   readonly error: string;
   readonly refusedFor?: readonly string[];
+  /** Set if a mail server refused it for a limit of the login. */
+  readonly limit?: LimitPeriod;
   /** For the `Message` of the next attempt. */
   readonly hasClosed?: true;
 }

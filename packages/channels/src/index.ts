@@ -30,7 +30,13 @@ export {
   deliver,
   whyUnreachable,
 } from './registry.ts';
-export { blameRecipient, classifyRefusal, type MailFault } from './smtp-refusals.ts';
+export {
+  blameRecipient,
+  classifyRefusal,
+  findLimitPeriod,
+  type LimitPeriod,
+  type MailFault,
+} from './smtp-refusals.ts';
 export { submitMail } from './smtp.ts';
 export { parse as parseLiquid, type Template } from './liquid.ts';
 export {

@@ -16,10 +16,10 @@ const GONE_STATUS = /^5\.(1\.(1|2|3|6|10)|2\.1)$/;
 const GONE_WORDS =
   /no such (user|mailbox|recipient)|unknown (user|mailbox|recipient)|user unknown|unroute?able address|mailbox (unavailable|not found)|does not exist/i;
 const SENDER_WORDS = /\bsender\b|\bauthenticat|\brelay(ing| access| not)/i;
-const LIMIT_WORDS = /\brate\b|limit|quota|throttl|too (many|much|fast)|slow down/i;
+const LIMIT_WORDS = /\brate\b|limit|quota|throttl|too (many|much|fast)|slow down|per (hour|day)/i;
 /** The state of one address or mailbox (RFC 3463). Microsoft 365 reports the sender's quota as 5.2.0. */
 const RECIPIENT_WORDS =
-  /\b[45]\.(1\.\d+|2\.[1-9])\b|gr[ae]y.?list|mailbox (is )?(full|busy)|over quota/i;
+  /\b[45]\.(1\.\d+|2\.[1-9])\b|gr[ae]y.?list|mailbox (is )?(full|busy)|(mailbox|disk|storage) quota|over quota/i;
 const SERVER_WORDS = /\b4\.[357]\.\d+\b|\blater\b/i;
 
 /**
@@ -58,4 +58,24 @@ export function classifyRefusal(refusal: Refusal): MailFault {
   if (RECIPIENT_WORDS.test(words)) return 'refused';
   if (LIMIT_WORDS.test(words)) return ofServer;
   return status < 500 && (recipient === null || SERVER_WORDS.test(words)) ? 'later' : 'refused';
+}
+
+export type LimitPeriod = 'minute' | 'hour' | 'day';
+
+/** The first that fits counts. A quota without a period is taken for a day's, which holds back the most. */
+const PERIOD_WORDS: readonly (readonly [LimitPeriod, RegExp])[] = [
+  ['day', /daily|\bday\b|24.hour|month|\b5\.4\.5\b/i],
+  ['hour', /hourly|(per|an|this|last) hour/i],
+  ['minute', /\brate|too (much|fast|many (messages|e?mails))|slow down|per (minute|second)/i],
+  ['day', /quota|(sending|submission|relay) limit/i],
+];
+
+/** The period of the login's limit that a refusal names; null if it is about anything else. */
+export function findLimitPeriod(refusal: Refusal): LimitPeriod | null {
+  const { recipient, status, message } = refusal;
+  const words = recipient === null ? message : message.replaceAll(recipient, '');
+  const fault = classifyRefusal(refusal);
+  if (status === null || fault === 'gone' || fault === 'refused') return null;
+  if (!LIMIT_WORDS.test(words) || /session|connection|login|authenticat/i.test(words)) return null;
+  return PERIOD_WORDS.find(([, pattern]) => pattern.test(words))?.[0] ?? null;
 }

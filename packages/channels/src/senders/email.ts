@@ -10,8 +10,8 @@ import {
   type Outgoing,
 } from '../channel.ts';
 import { PICTURE } from '../picture.ts';
-import type { Refusal } from '../smtp-refusals.ts';
-import { submitMail } from '../smtp.ts';
+import { findLimitPeriod, type Refusal } from '../smtp-refusals.ts';
+import { submitMail, type MailOutcome } from '../smtp.ts';
 import { cut, linesOf, oneLine } from '../text.ts';
 
 const MAX_SUBJECT = 200;
@@ -24,13 +24,20 @@ export const deliverEmail: Deliver<'email'> = async (channel, message, attempt) 
     ...mailOf(message, channel, attempt.fromName),
     envelope: { from: channel.from, to },
   };
-  const { failure, refused, isUnconfirmed } = await submitMail(channel, mail, 'alert', attempt);
+  const outcome = await submitMail(channel, mail, 'alert', attempt);
+  const delivery = toDelivery(outcome, message);
+  const refusal = outcome.refused.at(-1) ?? outcome.failure;
+  const limit = refusal && findLimitPeriod(refusal);
+  return delivery.ok || limit === null ? delivery : { ...delivery, limit };
+};
+
+function toDelivery({ failure, refused, isUnconfirmed }: MailOutcome, message: Message): Delivery {
   if (failure === null) return refused.length === 0 ? { ok: true } : refusedInPart(refused);
   if (isUnconfirmed) return failedDelivery('unconfirmed', failure.message);
   if (refused.length === 0) return failedDelivery(retryOf([failure]), failure.message);
   const isRest = message.recipients !== undefined;
   return isRest ? refusedInPart(refused) : failedDelivery(retryOf(refused), failure.message);
-};
+}
 
 function recipientsOf(channel: OpenedChannel<'email'>, { recipients }: Message): string[] {
   const { to, cc = [], bcc = [] } = channel;

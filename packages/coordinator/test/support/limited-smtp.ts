@@ -19,6 +19,7 @@ export async function startLimitedSmtp({ rate, windowMs = 60_000, quota }: Limit
     seen.refusals += 1;
     return Object.assign(new Error(text), { responseCode });
   };
+  let findReply: (address: string) => string | null = () => null;
   const server = await startSmtp({
     onAuth({ username }, _session, done) {
       seen.logins += 1;
@@ -30,11 +31,22 @@ export async function startLimitedSmtp({ rate, windowMs = 60_000, quota }: Limit
       if (!isFull) timesMs.push(performance.now());
       done(isFull ? refuse(450, 'Rate limit, try later') : null);
     },
-    onRcptTo(_address, _session, done) {
+    onRcptTo({ address }, _session, done) {
+      const reply = findReply(address);
+      if (reply !== null) {
+        done(refuse(554, reply));
+        return;
+      }
       const isFull = seen.recipients >= quota;
       if (!isFull) seen.recipients += 1;
       done(isFull ? refuse(550, '5.4.5 Daily user sending limit exceeded') : null);
     },
   });
-  return { ...server, seen, timesMs };
+  return {
+    ...server,
+    seen,
+    timesMs,
+    /** From now on, refuses each recipient for whom `find` returns a reply. */
+    refuse: (find: typeof findReply) => void (findReply = find),
+  };
 }

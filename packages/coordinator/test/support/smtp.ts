@@ -67,6 +67,7 @@ export async function startSmtp(options: SMTPServerOptions = {}) {
     from: 'tm@example.com',
     to: ['a@example.com', 'b@example.com'],
     maxPerMinute: 60_000,
+    maxPerDay: 1_000_000,
   };
   const disconnect = (): void => {
     for (const connection of server.connections as Set<{ close(): void }>) connection.close();

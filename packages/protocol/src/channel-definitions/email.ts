@@ -83,6 +83,14 @@ export const EMAIL = channelKind('email', {
           'How many mails a minute the server takes from this login. Alerts never wait for it.',
       }),
     ),
+    maxPerHour: Type.Optional(
+      Type.Integer({
+        minimum: 10,
+        maximum: 100_000_000,
+        description:
+          'How many recipients an hour the server takes from this login. A tenth is kept for alerts.',
+      }),
+    ),
     maxPerDay: Type.Optional(
       Type.Integer({
         minimum: 10,
@@ -124,9 +132,13 @@ export const EMAIL = channelKind('email', {
     },
     maxPerMinute: {
       label: 'Mails a minute',
-      hint: 'Your provider’s limit. Usually 30 by default.',
+      hint: 'Your provider’s limit. By default 30 at mailbox providers, and 600 elsewhere.',
     },
-    maxPerDay: { label: 'Mails a day', hint: 'Your provider’s limit. A tenth is kept for alerts.' },
+    maxPerHour: { label: 'Mails an hour', hint: 'Your provider’s limit, if it has one.' },
+    maxPerDay: {
+      label: 'Mails a day',
+      hint: 'Your provider’s limit. Needed for more than 40 mails a day besides alerts.',
+    },
     tenantId: { when: ['oauth', 'microsoft'] },
     clientId: WITH_OAUTH,
     clientSecret: WITH_OAUTH,

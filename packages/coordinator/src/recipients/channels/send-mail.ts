@@ -1,9 +1,11 @@
 /** Mail that is not an alert, sent through the server of an email channel. */
 import {
   classifyRefusal,
+  findLimitPeriod,
   renderMail,
   submitMail,
   type Letter,
+  type LimitPeriod,
   type MailFault,
 } from '@trustmonitor/channels';
 import type { Logger } from 'pino';
@@ -27,11 +29,19 @@ export class NotSent extends Error {
   readonly fault: MailFault;
   /** The server said it when it learnt the recipient. */
   readonly namesRecipient: boolean;
+  /** Set if it was refused for a limit of the login. */
+  readonly limit: LimitPeriod | null;
 
-  constructor(message: string, fault: MailFault, namesRecipient = false) {
+  constructor(
+    message: string,
+    fault: MailFault,
+    namesRecipient = false,
+    limit: LimitPeriod | null = null,
+  ) {
     super(message);
     this.fault = fault;
     this.namesRecipient = namesRecipient;
+    this.limit = limit;
   }
 
   /** Any other mail would have failed too. */
@@ -100,7 +110,12 @@ export async function sendMailThrough(
   if (isUnconfirmed) throw new NotConfirmed(failure.message);
   const [refusal = failure] = refused;
   const message = `${host} did not accept the mail: ${refusal.message}`;
-  throw new NotSent(message, classifyRefusal(refusal), refusal.recipient !== null);
+  throw new NotSent(
+    message,
+    classifyRefusal(refusal),
+    refusal.recipient !== null,
+    findLimitPeriod(refusal),
+  );
 }
 
 function openMailChannel(stored: StoredChannel, secretBox: SecretBox) {

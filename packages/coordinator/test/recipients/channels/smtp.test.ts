@@ -3,7 +3,11 @@ import { channelParser, type OpenedChannel } from '@trustmonitor/protocol';
 import { startSmallHelloFront } from '@trustmonitor/testkit/targets';
 import type { SMTPServerOptions } from 'smtp-server';
 import { expect, onTestFinished, test } from 'vitest';
-import { blameRecipient, classifyRefusal } from '../../../../channels/src/smtp-refusals.ts';
+import {
+  blameRecipient,
+  classifyRefusal,
+  findLimitPeriod,
+} from '../../../../channels/src/smtp-refusals.ts';
 import { greetingName, serverOf } from '../../../../channels/src/smtp.ts';
 import { deliver } from '../../support/deliver.ts';
 import { messageOf, TEST } from '../../support/messages.ts';
@@ -199,6 +203,23 @@ test.each([
   expect(classifyRefusal({ command, message, status: Number.parseInt(message), recipient })).toBe(
     fault,
   );
+});
+
+test.each([
+  ['550 5.4.5 Daily user sending limit exceeded', 'day'],
+  ['454 Throttling failure: Daily message quota exceeded', 'day'],
+  ['554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException', 'day'],
+  ['550 Domain b.de has exceeded the max emails per hour (100/100 (100%)) allowed', 'hour'],
+  ['454 Throttling failure: Maximum sending rate exceeded', 'minute'],
+  ['450 4.7.1 Error: too much mail from 192.0.2.1', 'minute'],
+  ['450 4.2.1 The user is receiving mail at a rate that prevents delivery', null],
+  ['552 Mailbox quota exceeded', null],
+  ['421 Too many messages in this session', null],
+  ['452 4.5.3 Too many recipients', null],
+  ['554 5.7.1 Relay access denied', null],
+])('%s names the limit of a period: %s', (message, period) => {
+  const status = Number.parseInt(message);
+  expect(findLimitPeriod({ message, status, recipient: 'daily@b.de' })).toBe(period);
 });
 
 test('mails share a login, and survive a server that has closed the connection', async () => {

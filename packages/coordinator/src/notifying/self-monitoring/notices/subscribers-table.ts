@@ -7,19 +7,28 @@ import { selectMailChannels } from '../../../platform/store/channels.ts';
 import { FAILING_CHANNELS, selectUsage } from '../../../recipients/channels/mail/login-table.ts';
 import {
   describeEstimate,
-  estimateMs,
-  findBudget,
-  findLogin,
-  isEmail,
-} from '../../../recipients/channels/mail/login.ts';
+  estimateNews,
+  findUsedUp,
+  WITHOUT_QUOTA,
+} from '../../../recipients/channels/mail/budget.ts';
+import { identifyLogin, isEmail } from '../../../recipients/channels/mail/login.ts';
+import { readLogin } from '../../../recipients/channels/mail/read-login.ts';
+import { REFUSED_LINES } from '../../../recipients/channels/mail/refusals-table.ts';
 import type { Notice } from './notices.ts';
+
+const toNotice = (subject: string, detail: string): Notice => ({
+  topic: 'subscribers.failing',
+  subject,
+  detail,
+  blinds: false,
+});
 
 export async function findFailingPages(db: Queryable): Promise<Notice[]> {
   const [pages, mail] = await Promise.all([selectRefusingPages(db), findFailingMail(db)]);
   const refusing = pages.map((page): Notice => {
     const subject = `${page} (page limit)`;
     const detail = `The status page ${page} refuses all new subscriptions: ${MAX_UNCONFIRMED.page} are unconfirmed`;
-    return { topic: 'subscribers.failing', subject, detail, blinds: false };
+    return toNotice(subject, detail);
   });
   return [...mail, ...refusing];
 }
@@ -29,49 +38,75 @@ const IS_PUBLISHED = `p.definition ->> 'draft' is distinct from 'true'`;
 /** A shorter mailing is no backlog. */
 const BACKLOG_MS = 300_000;
 
-/** Pages whose mail has failed for five minutes, through no fault of the recipients. */
+/** The pages and the other lines whose mail has failed for five minutes, while none got through. */
 async function findFailingMail(db: Queryable): Promise<Notice[]> {
-  const { rows } = await db.query<{ page: string; error: string }>(
-    `select p.id as page, error from status_page p join ${FAILING_CHANNELS} f on f.channel = ${PAGE_CHANNEL}
-      where ${IS_PUBLISHED} order by p.id`,
+  const { rows } = await db.query<{ name: string; isPage: boolean; error: string }>(
+    `select distinct on (1, 2) coalesce(page, line) as name, page is not null as "isPage", error from (
+       select null as line, p.id as page, error from status_page p join ${FAILING_CHANNELS} f on f.channel = ${PAGE_CHANNEL}
+       union all select 'digest', null, error from digest_recipient join ${FAILING_CHANNELS} f using (channel)
+        where last_error is not null
+       union all select * from ${REFUSED_LINES} r) as failing
+       left join status_page p on p.id = page
+      where ${IS_PUBLISHED} order by 1, 2, 3`,
   );
-  return rows.map(({ page: subject, error }) => {
-    const detail = `The status page ${subject} cannot email its subscribers: ${error}`;
-    return { topic: 'subscribers.failing', subject, detail, blinds: false };
-  });
+  return rows.map(({ name, isPage, error }) =>
+    isPage
+      ? toNotice(name, `The status page ${name} cannot email its subscribers: ${error}`)
+      : toNotice(`${name} (mail)`, `The ${name} cannot be emailed: ${error}`),
+  );
 }
 
-/** Pages whose subscribers wait for the limits of a login. A notice stays open until the last has mail. */
+interface Waiting {
+  readonly page: string;
+  readonly channel: string;
+  readonly waiting: number;
+}
+
+/** The mail that waits for the limits of a login. A page's notice stays open until its last subscriber has mail. */
 export async function findBacklogs(
   db: Queryable,
   known: readonly Pick<Notice, 'subject'>[],
 ): Promise<Notice[]> {
-  const { rows } = await db.query<{ page: string; channel: string; waiting: number }>(
-    `select page, ${PAGE_CHANNEL} as channel, waiting from status_page_mailing join status_page p on p.id = page
-      where waiting > 0 and ${IS_PUBLISHED} order by page`,
-  );
-  if (rows.length === 0) return [];
-  const channels = (await selectMailChannels(db)).map(({ definition }) => definition);
+  const [{ rows }, busy] = await Promise.all([
+    db.query<Waiting>(
+      `select page, ${PAGE_CHANNEL} as channel, waiting from status_page_mailing join status_page p on p.id = page
+        where waiting > 0 and ${IS_PUBLISHED} order by page`,
+    ),
+    selectUsage(db, WITHOUT_QUOTA.news),
+  ]);
+  if (rows.length + busy.size === 0) return [];
+  const channels = (await selectMailChannels(db))
+    .map(({ definition }) => definition)
+    .filter(isEmail);
   const usage = await selectUsage(db);
-  const pages = rows.flatMap((row) => {
-    const channel = channels.filter(isEmail).find(({ id }) => id === row.channel);
-    return channel === undefined ? [] : { ...row, login: findLogin(channel, channels) };
-  });
-  return pages.flatMap(({ page, channel, waiting, login }): Notice[] => {
-    const all = pages.reduce(
-      (sum, one) => sum + (one.login.key === login.key ? one.waiting : 0),
-      0,
-    );
-    const used = usage.get(login.key) ?? 0;
-    const ms = estimateMs(login, all, used);
-    const subject = `${page} (backlog)`;
-    if (ms < BACKLOG_MS && !known.some((one) => one.subject === subject)) return [];
-    const limit =
-      used + all > findBudget(login, 'news')
-        ? `${login.maxPerDay} mails a day (maxPerDay)`
-        : `${login.maxPerMinute} mails a minute (maxPerMinute)`;
-    const who = waiting === 1 ? '1 subscriber' : `${waiting} subscribers`;
-    const detail = `The status page ${page} has news for ${who} waiting. Sending takes ${describeEstimate(ms)}, because the channel ${channel} is limited to ${limit}`;
-    return [{ topic: 'subscribers.failing', subject, detail, blinds: false }];
-  });
+  const notices: Notice[] = [];
+  for (const [key, sharing] of Map.groupBy(channels, identifyLogin)) {
+    const [first] = sharing.toSorted((a, b) => a.id.localeCompare(b.id));
+    const pages = rows.filter(({ channel }) => sharing.some(({ id }) => id === channel));
+    if (first === undefined || (pages.length === 0 && !busy.has(key))) continue;
+    const login = await readLogin(db, first, sharing);
+    const all = pages.reduce((sum, { waiting }) => sum + waiting, 0);
+    const estimate = estimateNews(login, all, usage.get(key));
+    const isShown = ({ page }: Waiting): boolean =>
+      estimate.ms >= BACKLOG_MS || known.some(({ subject }) => subject === nameBacklog(page));
+    notices.push(...pages.filter(isShown).map((one) => describeBacklog(one, estimate)));
+    // Invitations, digests and reports stop too, and have no backlog of their own.
+    const used = pages.length === 0 && login.needsQuota ? busy.get(key) : undefined;
+    const usedUp = used === undefined ? null : findUsedUp(login, 'news', used);
+    if (usedUp === null) continue;
+    const detail = `The channel ${first.id} has sent its ${usedUp.limit}, so further news wait. ${usedUp.advice}`;
+    notices.push(toNotice(`${first.id} (quota)`, detail));
+  }
+  return notices;
+}
+
+const nameBacklog = (page: string): string => `${page} (backlog)`;
+
+function describeBacklog(
+  { page, channel, waiting }: Waiting,
+  { ms, limit, advice }: ReturnType<typeof estimateNews>,
+): Notice {
+  const who = waiting === 1 ? '1 subscriber' : `${waiting} subscribers`;
+  const detail = `The status page ${page} has news for ${who} waiting. Sending takes ${describeEstimate(ms)}, because the channel ${channel} sends at most ${limit}. ${advice}`;
+  return toNotice(nameBacklog(page), detail);
 }

@@ -34,5 +34,11 @@ export function makeAskingLine(
     };
   };
   const name = `${isInvitation ? 'invitations' : 'confirmations'} of ${asking.page}`;
-  return { name, channel, priority: isInvitation ? 'invitation' : 'requested', next };
+  return {
+    name,
+    page: asking.page,
+    channel,
+    priority: isInvitation ? 'invitation' : 'requested',
+    next,
+  };
 }

@@ -154,5 +154,5 @@ function makeNewsLine(mailing: Mailing, page: string, channel: string): Line {
       record: async (outcome) => written?.record(outcome),
     };
   };
-  return { name: `news of ${page}`, channel, priority: 'news', next };
+  return { name: `news of ${page}`, page, channel, priority: 'news', next };
 }

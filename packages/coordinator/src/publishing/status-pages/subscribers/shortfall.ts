@@ -1,12 +1,8 @@
 /** Finds the pages that have more subscribers than their mail login can serve. */
 import { HOUR_MS, type Channel, type MailShortfall, type StatusPage } from '@trustmonitor/protocol';
-import {
-  describeEstimate,
-  estimateMs,
-  findBudget,
-  findLogin,
-  isEmail,
-} from '../../../recipients/channels/mail/login.ts';
+import { describeEstimate, estimateNews } from '../../../recipients/channels/mail/budget.ts';
+import { isEmail } from '../../../recipients/channels/mail/login.ts';
+import { readLogin } from '../../../recipients/channels/mail/read-login.ts';
 import { selectMailChannels } from '../../../platform/store/channels.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { countRecipients } from '../tables/mailing-table.ts';
@@ -33,22 +29,15 @@ export async function findShortfalls(
     db,
     mailing.map(({ id }) => id),
   );
-  return mailing.flatMap(({ id: page, updates }) => {
+  const shortfalls: MailShortfall[] = [];
+  for (const { id: page, updates } of mailing) {
     const channel = channels.filter(isEmail).find(({ id }) => id === updates?.channel);
-    if (channel === undefined) return [];
-    const login = findLogin(channel, channels);
     const count = (counts.get(page) ?? 0) + added;
-    const ms = estimateMs(login, count);
-    if (ms <= MAX_MAILING_MS) return [];
-    const budget = findBudget(login, 'news');
-    const [limit, field] =
-      count > budget
-        ? [`${budget} mails a day besides alerts`, 'maxPerDay']
-        : [`${login.maxPerMinute} mails a minute`, 'maxPerMinute'];
-    return {
-      page,
-      detail: `The status page ${page} has ${count} subscribers, and the channel ${channel.id} sends at most ${limit}, so one update takes ${describeEstimate(ms)}`,
-      advice: `Use a service for bulk mail, or raise the channel's ${field} if its provider allows more`,
-    };
-  });
+    if (channel === undefined || count === 0) continue;
+    const { ms, limit, advice } = estimateNews(await readLogin(db, channel, channels), count);
+    if (ms <= MAX_MAILING_MS) continue;
+    const detail = `The status page ${page} has ${count} subscribers, and the channel ${channel.id} sends at most ${limit}, so one update takes ${describeEstimate(ms)}`;
+    shortfalls.push({ page, detail, advice });
+  }
+  return shortfalls;
 }

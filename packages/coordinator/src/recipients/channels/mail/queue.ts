@@ -10,12 +10,15 @@
  *     the server's fault           held: the queue pauses (`turn.ts`), and the mail keeps its place
  *     this mail is refused         it is retried with backoff, and the next one leaves
  *     the address does not exist   gone
+ *
+ * A server's words can mislead, so the last two are also counted (`refusals-table.ts`).
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { backOffSeconds } from '../delivery-backoff.ts';
 import { NotConfirmed, NotSent, type Mail } from '../send-mail.ts';
-import { PRIORITIES, type Priority } from './login.ts';
+import { PRIORITIES, type Priority } from './budget.ts';
+import { deleteRefusals, noteRefusal } from './refusals-table.ts';
 import { NoTurn, findSender, noteMissingChannel, sendInTurn, showError } from './turn.ts';
 import type { MailDeps } from './turn.ts';
 
@@ -41,6 +44,8 @@ export interface WaitingMail {
 export interface Line {
   /** A line replaces an earlier one of its name. */
   readonly name: string;
+  /** The status page whose subscribers it serves. */
+  readonly page?: string;
   readonly channel: string;
   readonly priority: Priority;
   /** The mail that has waited longest; null ends the line. */
@@ -145,11 +150,22 @@ export class MailQueue {
       if (!isWritten) throw error;
       outcome = this.#judge(error, line, head);
     }
-    if (outcome !== null) await head.record(outcome);
+    if (outcome !== null) {
+      await head.record(outcome);
+      await this.#count(line, head, outcome);
+    }
     if (outcome?.state === 'held') return true;
     this.#blocking.delete(line.name);
     offered.head = undefined;
     return true;
+  }
+
+  async #count({ name, page }: Line, { failures }: WaitingMail, outcome: Outcome): Promise<void> {
+    const { database } = this.#deps;
+    if (outcome.state === 'held') return;
+    if (outcome.state === 'sent') return deleteRefusals(database, name);
+    const refused = { line: name, page: page ?? null, error: outcome.error };
+    return noteRefusal(database, refused, failures > 0);
   }
 
   #judge(error: unknown, { name }: Line, { id, failures }: WaitingMail): Outcome {

@@ -5,19 +5,28 @@
  * need no database: they are counted afterwards, and so keep other mail back.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Delivery } from '@trustmonitor/channels';
+import type { Delivery, LimitPeriod } from '@trustmonitor/channels';
 import { cleanText } from '@trustmonitor/protocol';
 import { errorText } from '../../../platform/runtime/errors.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { digestOfState } from '../../../platform/runtime/state-digest.ts';
 import { selectMailChannels, type StoredChannel } from '../../../platform/store/channels.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { polled } from '../../../platform/store/has-rows.ts';
 import { selectOperator } from '../../../platform/store/operator.ts';
 import { backOffSeconds } from '../delivery-backoff.ts';
 import { NotConfirmed, NotSent, nameSender, sendMailThrough, type Mail } from '../send-mail.ts';
-import { chargeLogin, deletePause, reserveTurn, upsertPause } from './login-table.ts';
-import { findBudget, findIntervalMs, findLogin, isEmail } from './login.ts';
-import type { Login, Priority } from './login.ts';
+import { findBudget, findIntervalMs, findUsedUp, type Priority } from './budget.ts';
+import {
+  chargeLogin,
+  countBeforeRefusal,
+  deletePause,
+  reserveTurn,
+  upsertLearnedLimit,
+  upsertPause,
+} from './login-table.ts';
+import { isEmail, learnLimit, type Login } from './login.ts';
+import { readLogin } from './read-login.ts';
 
 /** A mail whose turn is further ahead waits outside, where it can still get fresher news. */
 const MAX_WAIT_MS = 12_000;
@@ -58,7 +67,7 @@ export async function findSender(
     typeof channel === 'string' ? all.find(({ definition }) => definition.id === channel) : channel;
   if (stored === undefined || !isEmail(stored.definition)) return null;
   const definitions = all.map(({ definition }) => definition);
-  return { stored, login: findLogin(stored.definition, definitions) };
+  return { stored, login: await readLogin(polled(db), stored.definition, definitions) };
 }
 
 /** Records that mail waits for a channel that is gone, and returns the reason. */
@@ -87,6 +96,7 @@ export async function sendInTurn(
   const { stored, login } = sender;
   const turn = await reserve(database, sender, priority);
   let isCounted = false;
+  let limit: LimitPeriod | null = null;
   try {
     if (turn.waitMs > 0) await sleep(turn.waitMs, undefined, { signal });
     const mail = await write();
@@ -97,16 +107,31 @@ export async function sendInTurn(
     return true;
   } catch (error) {
     isCounted = error instanceof NotConfirmed;
+    if (error instanceof NotSent) ({ limit } = error);
     if (error instanceof NotSent && error.isOfServer && signal?.aborted !== true)
       await pause(database, sender, error, turn);
     throw error;
   } finally {
     // A failure here must not hide what became of the mail.
     if (!isCounted)
-      await chargeLogin(database, login.key, { recipients: -1 }).catch(() => undefined);
+      await chargeLogin(database, login.key, { recipients: -1, others: -1 })
+        .then(() => rememberLimit(database, login, limit))
+        .catch(() => undefined);
     else if (turn.failures > 0)
       await deletePause(database, stored.definition.id).catch(() => undefined);
   }
+}
+
+/** `period` is that of the limit for which the server has refused a mail; null after any other failure. */
+async function rememberLimit(
+  db: Queryable,
+  login: Login,
+  period: LimitPeriod | null,
+): Promise<void> {
+  if (period === null) return;
+  const sent = await countBeforeRefusal(db, login.key, period);
+  const learned = sent === null ? null : learnLimit(login, period, sent);
+  if (learned !== null) await upsertLearnedLimit(db, login.key, learned);
 }
 
 const digestSettings = ({ definition, sealedSecrets }: StoredChannel): string =>
@@ -115,23 +140,23 @@ const digestSettings = ({ definition, sealedSecrets }: StoredChannel): string =>
 /** Throws `NoTurn`. */
 async function reserve(db: Queryable, { stored, login }: Sender, priority: Priority) {
   const channel = stored.definition.id;
-  const budget = findBudget(login, priority);
-  const { waitMs, used, error, ...failing } = await reserveTurn(db, {
+  const { waitMs, error, failures, failingMs, ...used } = await reserveTurn(db, {
     login: login.key,
     channel,
     // An admin who has just repaired the server does not wait for the pause to end.
     settings: priority === 'account' ? null : digestSettings(stored),
     intervalMs: findIntervalMs(login),
-    budget,
+    budget: findBudget(login, priority),
     // Nothing would retry a sign-in link, so it outwaits a storm of alerts.
     maxWaitMs: MAX_WAIT_MS + (priority === 'account' ? ALERT_PAUSE_MS : 0),
   });
-  if (waitMs !== null) return { waitMs, ...failing };
+  if (waitMs !== null) return { waitMs, failures, failingMs };
   if (error !== null) throw new NoTurn(`mail through ${channel} is paused, because ${error}`);
+  const usedUp = findUsedUp(login, priority, used);
   throw new NoTurn(
-    used >= budget
-      ? `the login of ${channel} has sent ${used} of its ${login.maxPerDay} mails a day, and the rest is kept for alerts`
-      : `the login of ${channel} is at its limit of mails a minute: try again shortly`,
+    usedUp === null
+      ? `the login of ${channel} is at its limit of mails a minute: try again shortly`
+      : `the login of ${channel} has sent its ${usedUp.limit}. ${usedUp.advice}`,
   );
 }
 
@@ -167,13 +192,12 @@ export async function noteAlertMail(
   if (!isEmail(definition)) return;
   const isRefused =
     !delivery.ok && delivery.retry !== 'unconfirmed' && delivery.refusedFor === undefined;
-  if (isRefused && delivery.retry !== 'soon') return;
   const login = (await findSender(database, stored))?.login;
   if (login === undefined) return;
   const recipients = [definition.to, definition.cc ?? [], definition.bcc ?? []].flat().length;
-  await chargeLogin(
-    database,
-    login.key,
-    isRefused ? { pauseMs: ALERT_PAUSE_MS } : { recipients, delayMs: findIntervalMs(login) },
-  );
+  if (!isRefused)
+    await chargeLogin(database, login.key, { recipients, delayMs: findIntervalMs(login) });
+  else if (delivery.retry === 'soon')
+    await chargeLogin(database, login.key, { pauseMs: ALERT_PAUSE_MS });
+  if (!delivery.ok) await rememberLimit(database, login, delivery.limit ?? null);
 }

@@ -7,7 +7,11 @@ import { promisedMs } from '../../../../../../test/faults/support/scale.ts';
 import { isLongRun } from '../../../../../../test/support/long-run.ts';
 import { findLogin } from '../../../../src/recipients/channels/mail/login.ts';
 import { MailQueue } from '../../../../src/recipients/channels/mail/queue.ts';
-import { findBacklogs } from '../../../../src/notifying/self-monitoring/notices/subscribers-table.ts';
+import { findSender } from '../../../../src/recipients/channels/mail/turn.ts';
+import {
+  findBacklogs,
+  findFailingPages,
+} from '../../../../src/notifying/self-monitoring/notices/subscribers-table.ts';
 import { openSecretBox } from '../../../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../../../src/platform/store/database.ts';
 import { PageUpdates } from '../../../../src/publishing/status-pages/subscribers/page-updates.ts';
@@ -170,7 +174,7 @@ test('news stop before the daily limit, alerts still leave, and the operator lea
   expect(await findBacklogs(database, [])).toMatchObject([
     {
       detail: expect.stringMatching(
-        /news for \d+ subscribers waiting. Sending takes about .* 40 mails a day/,
+        /news for \d+ subscribers waiting. Sending takes about .* 36 mails a day/,
       ),
     },
   ]);
@@ -189,15 +193,139 @@ test('news stop before the daily limit, alerts still leave, and the operator lea
   ).not.toContain('subscribers');
 });
 
-test('a quota that is lower than stated stops the mailing at the first refusal', async () => {
-  // Otherwise a notice about a starved machine could use the quota.
-  const fields = { only: { groups: ['Other'] } };
-  const { smtp, listNews } = await startPage('quota', 9, { rate: 999, quota: 3 }, fields);
+const readLogin = async (id: string) => (await findSender(database, id))!.login;
+const listDetails = (notices: readonly { detail: string }[]) => notices.map(({ detail }) => detail);
+/** Otherwise a notice about a starved machine could use the quota. */
+const NO_NOTICES = { only: { groups: ['Other'] } };
+const UNSTATED = { maxPerDay: undefined };
+
+test('without a stated quota, news stop at 40 and ask for one, and the next alert arrives', async () => {
+  await network.watch('billing');
+  const { smtp, channel, listNews, findAlert } = await startPage(
+    'guess',
+    60,
+    { rate: 999, quota: 100 },
+    UNSTATED,
+  );
+  // Alerts do not use up the small number.
+  await write('POST', '/v1/channels/guess/test');
   const { updates } = startCoordinator();
   await updates.sendDue();
   await updates.sendDue();
-  expect([listNews().length, smtp.seen.refusals]).toEqual([3, 1]);
+  expect(listNews()).toHaveLength(40);
+  const asks = "set the channel's maxPerDay";
+  expect(listDetails(await findBacklogs(database, []))).toEqual([
+    expect.stringMatching(`news for 20 subscribers waiting.*${asks}`),
+  ]);
+  expect(JSON.stringify(await api.get('/v1/mail-shortfalls'))).toContain(asks);
+  await sql.rows('update status_page_mailing set waiting = 0');
+  expect(listDetails(await findBacklogs(database, []))).toEqual([
+    expect.stringMatching(`^The channel guess has sent its 40 mails a day.*${asks}`),
+  ]);
+  await network.trigger('billing', 'down');
+  await until('the alert', () => findAlert('billing'));
+
+  await write('PUT', '/v1/channels/guess', { ...channel, maxPerDay: 100 });
+  await updates.sendDue();
+  await updates.sendDue();
+  expect([listNews().length, smtp.seen.refusals]).toEqual([60, 0]);
+  expect(await findBacklogs(database, [])).toEqual([]);
+});
+
+test('a login that gets no alerts needs no quota', async () => {
+  await startPage('alerts', 1, { rate: 999, quota: 99 }, UNSTATED);
+  await startPage('bulk', 1, { rate: 999, quota: 99 }, UNSTATED);
+  const needsQuota = async () => (await readLogin('bulk')).needsQuota;
+  expect(await needsQuota()).toBe(true);
+  await write('PUT', '/v1/routing', { notify: ['alerts'] });
+  expect(await needsQuota()).toBe(false);
+  await api.create('own', { alerts: [{ notify: 'bulk' }] });
+  expect(await needsQuota()).toBe(true);
+  await write('DELETE', '/v1/monitors/own');
+  await write('PUT', '/v1/routing', {});
+});
+
+test('an hourly quota lets the next mails leave an hour later', async () => {
+  const fields = { ...NO_NOTICES, ...UNSTATED, maxPerHour: 10 };
+  const { listNews } = await startPage('hourly', 12, { rate: 999, quota: 99 }, fields);
+  const { updates } = startCoordinator();
+  await updates.sendDue();
+  expect(listNews()).toHaveLength(9);
+  await sql.rows(`update mail_usage set hour = hour - interval '61 minutes'`);
+  await updates.sendDue();
+  expect(listNews()).toHaveLength(12);
+});
+
+test('a quota that is lower than stated stops the mailing at the first refusal, and is remembered', async () => {
+  const { smtp, channel, listNews } = await startPage(
+    'quota',
+    40,
+    { rate: 999, quota: 20 },
+    NO_NOTICES,
+  );
+  const { updates } = startCoordinator();
+  await updates.sendDue();
+  await updates.sendDue();
+  expect([listNews().length, smtp.seen.refusals]).toEqual([20, 1]);
   expect(await sql.count('status_page_subscriber', 'failures > 0')).toBe(0);
+  expect(listDetails(await findBacklogs(database, [])).join()).toContain(
+    'refused more than 20 a day',
+  );
+
+  await sql.rows(`update mail_usage set hour = hour - interval '25 hours'`);
+  await sql.rows('update mail_pause set retry_at = now()');
+  smtp.seen.recipients = 0;
+  await updates.sendDue();
+  expect([listNews().length, smtp.seen.refusals]).toEqual([38, 1]);
+
+  await write('PUT', '/v1/channels/quota', { ...channel, maxPerDay: 500 });
+  expect((await readLogin('quota')).day.max).toBe(500);
+});
+
+test('the refusal of an alert teaches the quota too', async () => {
+  await network.watch('cart');
+  const { smtp } = await startPage('paged', 12, { rate: 999, quota: 12 }, {});
+  await startCoordinator().updates.sendDue();
+  await network.trigger('cart', 'down');
+  await until('a refusal', () => smtp.seen.refusals);
+  await expect.poll(async () => (await readLogin('paged')).day.max).toBe(12);
+});
+
+test('an unknown server gets 600 mails a minute until it objects', async () => {
+  const fields = { ...NO_NOTICES, maxPerMinute: undefined };
+  await startPage('relay', 3, { rate: 2, quota: 99 }, fields);
+  expect((await readLogin('relay')).minute.max).toBe(600);
+  const { mail, updates } = startCoordinator();
+  await updates.run();
+  await expect.poll(async () => (await readLogin('relay')).minute.max).toBe(30);
+  await mail.stop();
+});
+
+test.each([
+  ['denied', '5.2.252 SendAsDenied; ops@example.com not allowed to send as status@example.com'],
+  ['paused', 'Message rejected: Sending paused for this account'],
+  ['unknown', '5.1.1 User unknown'],
+])('if every mail is refused (%s), a notice says so', async (id, reply) => {
+  const { smtp, page, post } = await startPage(id, 3, { rate: 999, quota: 99 }, NO_NOTICES);
+  smtp.refuse(() => reply);
+  const { updates } = startCoordinator();
+  await updates.sendDue();
+  expect(await findFailingPages(database)).toEqual([]);
+  await sql.rows(`update mail_refusal set since = since - interval '5 minutes'`);
+  expect(await findFailingPages(database)).toMatchObject([
+    { subject: id, detail: expect.stringContaining(reply) as string },
+  ]);
+
+  smtp.refuse((address) => (address.startsWith('reader') ? reply : null));
+  const subscribers = [{ email: 'new@example.com' }];
+  await write('POST', `/v1/status-pages/${page.id}/subscribers`, { subscribers, confirmed: true });
+  await post('Update two');
+  await updates.sendDue();
+  // Somebody has got mail, so the retries for the others raise nothing.
+  await sql.rows('update status_page_subscriber set retry_at = now() where failures > 0');
+  await updates.sendDue();
+  await sql.rows(`update mail_refusal set since = since - interval '5 minutes'`);
+  expect(await findFailingPages(database)).toEqual([]);
 });
 
 test('channels of one login share its lowest limit, and providers have defaults', () => {
@@ -208,9 +336,12 @@ test('channels of one login share its lowest limit, and providers have defaults'
     from: 'a@b.de',
     to: ['a@b.de'] as string[],
   } as const;
+  const known = { learned: [], alertless: ['a'] };
   const own = { ...gmail, username: 'Ada@gmail.com' };
-  expect(findLogin(own, [])).toMatchObject({ maxPerMinute: 30, maxPerDay: 500 });
-  expect(findLogin({ ...gmail, username: 'ada@shop.example' }, [own]).maxPerDay).toBe(2_000);
-  const other = { ...own, id: 'b', username: 'ada@gmail.com', port: 465, maxPerDay: 100 };
-  expect(findLogin(own, [other])).toEqual(findLogin(other, [own]));
+  expect(findLogin(own, [], known)).toMatchObject({ minute: { max: 30 }, day: { max: 500 } });
+  expect(findLogin({ ...gmail, username: 'ada@shop.example' }, [own], known).day.max).toBe(2_000);
+  const other = { ...own, id: 'b', username: 'ada@gmail.com', port: 465 };
+  expect(findLogin(own, [other], known).needsQuota).toBe(true);
+  const stating = { ...other, maxPerDay: 100 };
+  expect(findLogin(own, [stating], known)).toEqual(findLogin(stating, [own], known));
 });
