@@ -13,8 +13,45 @@ interface Example {
   readonly change: object;
 }
 
+const SITE = { url: 'https://shop.example/' };
+const SERVER = { host: 'shop.example', port: 465 };
+const PLAIN = { tls: { plainHello: true } };
+const OAUTH2 = {
+  tokenUrl: 'https://id.example/',
+  clientId: 'shop',
+  clientSecret: { secret: 'word' },
+};
+
+const inStep = (settings: object): Example => ({
+  monitor: { type: 'journey', steps: [{ name: 'Open', request: SITE }] },
+  change: { steps: [{ name: 'Open', request: { ...SITE, ...settings } }] },
+});
+
 /** The fields that the previous release lacks, by the check's type and their place in it, such as `http: http.idempotent`. */
-const EXAMPLES: Readonly<Record<string, Example>> = {};
+const EXAMPLES: Readonly<Record<string, Example>> = {
+  'http: http.onlyHttp1': { monitor: SITE, change: { http: { version: '1.1' } } },
+  'http: http.tls.plainHello': { monitor: SITE, change: { http: PLAIN } },
+  'http: http.auth.oauth2.tls.plainHello': {
+    monitor: SITE,
+    change: { http: { auth: { oauth2: { ...OAUTH2, ...PLAIN } } } },
+  },
+  'journey: journey.steps.http.onlyHttp1': inStep({ version: '1.1' }),
+  'journey: journey.steps.http.tls.plainHello': inStep(PLAIN),
+  'journey: journey.steps.http.auth.oauth2.tls.plainHello': inStep({
+    auth: { oauth2: { ...OAUTH2, ...PLAIN } },
+  }),
+  'tls: tls.plainHello': { monitor: { type: 'tls', host: 'shop.example' }, change: PLAIN },
+  'tcp: tcp.tls.plainHello': {
+    monitor: { type: 'tcp', ...SERVER },
+    change: { tcp: { implicitTls: true, ...PLAIN } },
+  },
+  'smtp: smtp.tls.plainHello': { monitor: { type: 'smtp', ...SERVER }, change: { smtp: PLAIN } },
+  'grpc: grpc.tls.plainHello': { monitor: { type: 'grpc', ...SERVER }, change: { grpc: PLAIN } },
+  'websocket: websocket.tls.plainHello': {
+    monitor: { type: 'websocket', url: 'wss://shop.example/' },
+    change: { websocket: PLAIN },
+  },
+};
 
 const released = releasedProgram();
 const older =

@@ -358,6 +358,7 @@ function assembleProbing(
     onCapture: captureSender(link.bus, agent, log),
     vitals,
     resolverWatch: controls.resolver,
+    helloWatch: controls.hellos,
     startMeter: loopDelay.startMeter,
     reporter,
     tracing,

@@ -24,6 +24,7 @@ export async function attempt(
     await steps(run);
     run.close();
     isAnswered = true;
+    for (const { message } of run.browserFailures) run.warn('server_impaired', message);
     if (run.handshakes.length > 0) await warnOfRevocations(run);
     if (check.type === 'http') warnOfUnsupportedKeys(run);
     const lines = [...check.assertions, ...(context.warn ?? [])].map(decodeAssertion);

@@ -1,11 +1,13 @@
 export type {
   Attempt,
   DelayMeter,
+  HelloWatch,
   LookupOutcome,
   Probe,
   ProbeContext,
   ResolverSettings,
   ResolverWatch,
+  TlsServer,
 } from './probe.ts';
 export {
   findBrowser,
@@ -15,6 +17,7 @@ export {
 } from './browser/find.ts';
 export { Browsers } from './browser/pool.ts';
 export { createGuard, type Guard } from './guard.ts';
+export { compareHellos } from './http/compare-hellos.ts';
 export { tryProxy } from './http/try-proxy.ts';
 export { whyNoPing } from './net/ping.ts';
 export { tryResolver, type ResolverQuestion } from './net/try-resolver.ts';

@@ -19,6 +19,8 @@ export class Answer {
   expiring: readonly Finding[] = [];
   tlsVersion: string | null = null;
   tlsCipher: string | null = null;
+  /** Null also if the agent's network has decided it, and not the server. */
+  keyExchange: string | null = null;
   dns: { readonly rcode: string; readonly answers: readonly string[] } | null = null;
   /** A plugin's measurements or a query's rows, which JSON paths query instead of the body. */
   values: Readonly<Record<string, JSONValue>> | null = null;

@@ -5,6 +5,7 @@ import type {
   CheckDefinition,
   Failure,
   Finding,
+  HttpProxy,
   Judged,
   Measurement,
   ProbedValue,
@@ -41,6 +42,7 @@ export interface ProbeContext extends Judged {
   readonly guard: Guard;
   readonly resolver?: ResolverSettings;
   readonly resolverWatch?: ResolverWatch;
+  readonly helloWatch?: HelloWatch;
   /** Set if addresses are checked separately. */
   readonly pins?: Pins;
   /** W3C trace context, sent if the check enables it. */
@@ -100,6 +102,25 @@ export interface ResolverWatch {
   note(name: string, outcome: LookupOutcome, beganAt: number, type: 'A' | 'AAAA' | null): void;
 }
 
+/** A server that was sent a TLS hello. */
+export interface TlsServer {
+  /** Its address, or behind a proxy its name. */
+  readonly host: string;
+  readonly port: number;
+  /** The name to send (SNI). */
+  readonly name: string;
+  readonly via?: { readonly proxy: HttpProxy; readonly secrets: Secrets };
+}
+
+/** Knows whether the agent's own network lets the large hello of browsers through. */
+export interface HelloWatch {
+  /** While it does not, checks send the plain one. */
+  isBlocked(server: TlsServer): boolean;
+  notePass(server: TlsServer, beganAt: number): void;
+  /** Call when only the plain hello passes. True if that is the agent's fault. Never rejects. */
+  judge(server: TlsServer, beganAt: number, withinMs: number): Promise<boolean>;
+}
+
 /** A monitor's values. They are private, so the caller decides which result has them. */
 export interface ReadValues {
   readonly measurements: readonly Measurement[];
@@ -129,6 +150,8 @@ export interface Attempt {
   readonly warnings: readonly Warning[];
   /** The check's timeout, or less if the deadline was nearer. */
   readonly timeoutMs: number;
+  /** Of the last TLS handshake, unless the agent's network has decided it. */
+  readonly keyExchange?: string | undefined;
   readonly steps?: readonly Step[];
   readonly findings?: readonly Finding[];
   readonly measurements?: readonly Measurement[];

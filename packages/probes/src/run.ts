@@ -58,6 +58,8 @@ export class Run {
   remark: string | null = null;
   /** The certificates that verified, each with the OCSP answer that came with it. */
   readonly handshakes: { readonly issued: Issued; readonly staple: Buffer | null }[] = [];
+  /** What failed as browsers do it, and then worked in a plainer way. A web page is down for it, and anything else warns. */
+  readonly browserFailures: ProbeFailure[] = [];
   /** Each is told whether the attempt was up, not slow, and broke no `warn` line. */
   readonly onJudged: ((isFine: boolean) => void)[] = [];
   /** Of the last request, after redirects. */
@@ -318,6 +320,7 @@ export class Run {
         failure,
         response,
         warnings: this.warnings,
+        ...(this.answer.keyExchange !== null && { keyExchange: this.answer.keyExchange }),
         timeoutMs: this.timeoutMs,
       },
       this.sensitive,

@@ -2,7 +2,12 @@
  * A time is true, or it is left out. An attempt knows the least and the most that its target took, and what lies
  * between them may be this process's own delay.
  */
-import { mistimedFinding, type Finding, type Phases } from '@trustmonitor/protocol';
+import {
+  keyExchangeFinding,
+  mistimedFinding,
+  type Finding,
+  type Phases,
+} from '@trustmonitor/protocol';
 import { emptyPhases } from './observation.ts';
 import type { Attempt, Bounds } from './probe.ts';
 
@@ -40,7 +45,8 @@ export const listMistimed = (steps: readonly (Attempt | null)[]): number[] =>
 
 /** An attempt's findings as a result has them: with the mark of a time that is left out. */
 export function listFindings(attempt: Attempt): readonly Finding[] | undefined {
-  const { findings, mistimedSteps = [] } = attempt;
+  const { mistimedSteps = [] } = attempt;
+  const findings = withKeyExchange(attempt);
   const isWhole = !isKnown(boundsOf(attempt));
   if (!isWhole && mistimedSteps.length === 0) return findings;
   // The last finding may name the machine.
@@ -49,4 +55,10 @@ export function listFindings(attempt: Attempt): readonly Finding[] | undefined {
     Number(findings?.length === MAX_FINDINGS),
   );
   return [...kept, mistimedFinding(isWhole ? null : mistimedSteps)];
+}
+
+/** The findings of a failure are taken for its clues, so only an attempt that is up names its key exchange. */
+function withKeyExchange({ outcome, keyExchange, findings }: Attempt): Attempt['findings'] {
+  if (outcome !== 'up' || keyExchange === undefined) return findings;
+  return [...(findings ?? []), keyExchangeFinding(keyExchange)].slice(0, MAX_FINDINGS);
 }

@@ -1,4 +1,4 @@
-/** Marks the fields that came with format 5 of evidence files, so that a file's format follows from its content. */
+/** Marks the fields that came with formats 5 and 7 of evidence files, so that a file's format follows from its content. */
 import Type, { type TSchema } from 'typebox';
 
 /** Published with the schemas, for other verifiers. */
@@ -38,5 +38,15 @@ export function hasFieldSince5(schema: object, value: unknown): boolean {
     Object.entries(properties).some(([name, field]) =>
       hasFieldSince5(field, (value as Record<string, unknown>)[name]),
     )
+  );
+}
+
+/** Whether a check, or any part of one, has a setting or an assertion that came with format 7. */
+export function hasSettingSince7(part: unknown): boolean {
+  if (typeof part !== 'object' || part === null) return false;
+  const { onlyHttp1, plainHello, subject } = part as Record<string, unknown>;
+  if (onlyHttp1 === true || plainHello === true) return true;
+  return (
+    (subject === 'tls.keyExchange' && 'op' in part) || Object.values(part).some(hasSettingSince7)
   );
 }

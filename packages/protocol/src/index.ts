@@ -207,7 +207,12 @@ export type { OAuth2 } from './check-definitions/oauth2.ts';
 export { UdpCheck } from './check-definitions/udp.ts';
 export { GrpcCheck, GrpcInput } from './check-definitions/grpc.ts';
 export { HeartbeatCheck } from './check-definitions/heartbeat.ts';
-export { HttpAuth, HttpCheck, HttpInput } from './check-definitions/http-schema.ts';
+export {
+  HttpAuth,
+  HttpCheck,
+  HttpInput,
+  type HttpVersion,
+} from './check-definitions/http-schema.ts';
 export { HttpProxy } from './check-definitions/proxy.ts';
 export { IcmpCheck } from './check-definitions/icmp.ts';
 export { JourneyCheck, type JourneyStep, StepInput, stepAt } from './check-definitions/journey.ts';

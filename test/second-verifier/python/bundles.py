@@ -19,6 +19,7 @@ def check_bundle(data: bytes, root: Json) -> Iterator[str]:
     yield "bundle.format"
     file = parse_file(data, "Bundle")
     version = 6 if is_format_6(file) else 5 if is_format_5(file, "Bundle") else format_of(file)
+    version = 7 if has_setting_of_7(file["definitions"]) else version
     require(file["mediaType"].endswith(f".v{version}+json"), "wrong media type")
     yield "keyring.chain"
     trust = Trust(file["keyrings"], root)
@@ -29,6 +30,17 @@ def check_bundle(data: bytes, root: Json) -> Iterator[str]:
     yield from incident.checks()
     yield "keyring.strict"
     check_strict(file, root, trust, incident.newest)
+
+
+def has_setting_of_7(part: object) -> bool:
+    if isinstance(part, list):
+        return any(map(has_setting_of_7, part))
+    if not isinstance(part, dict):
+        return False
+    if part.get("onlyHttp1") is True or part.get("plainHello") is True:
+        return True
+    is_asserted = part.get("subject") == "tls.keyExchange" and "op" in part
+    return is_asserted or has_setting_of_7(list(part.values()))
 
 
 def format_of(file: Json) -> int:

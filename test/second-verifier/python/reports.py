@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from itertools import pairwise
 
-from bundles import Incident, format_of
+from bundles import Incident, format_of, has_setting_of_7
 from documents import (
     CLOCK_SKEW_MS,
     Json,
@@ -84,7 +84,8 @@ def _check_media_type(file: Json) -> None:
     of_statement = 4 if "sla" in says else 2 if _is_measured(says) else 1
     version = max(of_statement, format_of(file), *map(format_of, file["incidents"]))
     version = 6 if is_format_6(file) else 5 if is_format_5(file, "ReportFile") else version
-    version = 7 if "unobserved" in says else version
+    definitions = [one["definitions"] for one in file["incidents"]]
+    version = 7 if "unobserved" in says or has_setting_of_7(definitions) else version
     require(file["mediaType"].endswith(f".v{version}+json"), "wrong media type")
 
 

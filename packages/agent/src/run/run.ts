@@ -7,6 +7,7 @@ import {
   type Browsers,
   type DelayMeter,
   type Guard,
+  type HelloWatch,
   type PluginHost,
   type ProbeContext,
   type ResolverWatch,
@@ -41,6 +42,7 @@ export interface RunnerOptions {
   readonly onCapture?: (capture: Capture, leftMs: number) => Promise<void>;
   readonly vitals: Vitals;
   readonly resolverWatch?: ResolverWatch;
+  readonly helloWatch?: HelloWatch;
   readonly startMeter: () => DelayMeter;
   readonly reporter: Reporter;
   readonly tracing: Pick<Tracing, 'record'>;
@@ -133,6 +135,7 @@ function contextOf({
   startMeter,
   browsers,
   resolverWatch,
+  helloWatch,
   reporter,
   containerSockets = [],
 }: RunnerOptions) {
@@ -146,6 +149,7 @@ function contextOf({
     startMeter,
     ...(browsers && { browsers }),
     ...(resolverWatch && { resolverWatch }),
+    ...(helloWatch && { helloWatch }),
   };
 }
 

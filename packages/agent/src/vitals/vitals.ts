@@ -52,6 +52,7 @@ export interface VitalsOptions {
 const CLASSES: Readonly<Record<SelfTest, FailureClass>> = {
   resolver: 'agent_dns_failed',
   proxy: 'agent_route_failed',
+  'tls-hello': 'agent_route_failed',
   ipv4: 'agent_route_failed',
   ipv6: 'agent_route_failed',
   uplink: 'agent_offline',

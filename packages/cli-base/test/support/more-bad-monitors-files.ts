@@ -186,7 +186,7 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, messages: rea
       'an assertion about nothing that is known',
       `${SHOP}    assertions: ["stauts == 200"]\n`,
       [
-        'm.yaml:5:18 monitors[0].assertions[0]: column 1: expected one of status, latency, latency.total, latency.resolve, latency.connect, latency.tls, latency.processing, latency.transfer, body, url, text, header, json, jsonSchema, size, sha256, cert.daysLeft, tls.version, tls.cipher, dns.answers, dns.count, dns.rcode, loss, warnings, page.errors, page.consoleErrors, page.failedRequests, page.ttfb, page.fcp, page.lcp, page.inp, page.cls, found "stauts == 200"',
+        'm.yaml:5:18 monitors[0].assertions[0]: column 1: expected one of status, latency, latency.total, latency.resolve, latency.connect, latency.tls, latency.processing, latency.transfer, body, url, text, header, json, jsonSchema, size, sha256, cert.daysLeft, tls.version, tls.cipher, tls.keyExchange, dns.answers, dns.count, dns.rcode, loss, warnings, page.errors, page.consoleErrors, page.failedRequests, page.ttfb, page.fcp, page.lcp, page.inp, page.cls, found "stauts == 200"',
       ],
     ],
     [
@@ -207,7 +207,7 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, messages: rea
       'a condition of another tool',
       `${SHOP}    assertions: ["[STATUS] == 200"]\n`,
       [
-        'm.yaml:5:18 monitors[0].assertions[0]: column 1: expected one of status, latency, latency.total, latency.resolve, latency.connect, latency.tls, latency.processing, latency.transfer, body, url, text, header, json, jsonSchema, size, sha256, cert.daysLeft, tls.version, tls.cipher, dns.answers, dns.count, dns.rcode, loss, warnings, page.errors, page.consoleErrors, page.failedRequests, page.ttfb, page.fcp, page.lcp, page.inp, page.cls, found "[STATUS] == 200"',
+        'm.yaml:5:18 monitors[0].assertions[0]: column 1: expected one of status, latency, latency.total, latency.resolve, latency.connect, latency.tls, latency.processing, latency.transfer, body, url, text, header, json, jsonSchema, size, sha256, cert.daysLeft, tls.version, tls.cipher, tls.keyExchange, dns.answers, dns.count, dns.rcode, loss, warnings, page.errors, page.consoleErrors, page.failedRequests, page.ttfb, page.fcp, page.lcp, page.inp, page.cls, found "[STATUS] == 200"',
       ],
     ],
     [

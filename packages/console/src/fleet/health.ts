@@ -27,6 +27,7 @@ const SHORTAGES = new Map([
   ['ipv4', 'Its IPv4 fails'],
   ['ipv6', 'Its IPv6 fails'],
   ['proxy', 'A proxy fails'],
+  ['tls-hello', 'Its network refuses large TLS hellos'],
   ['cpu', 'Too busy to measure: add an agent'],
 ]);
 

@@ -5,6 +5,7 @@ import {
   ReportFile,
   Bundle,
   hasFieldSince5,
+  hasSettingSince7,
   KeyRing,
   type IncidentEvidence,
   type IncidentPredicate,
@@ -50,8 +51,8 @@ function needsFormat5(file: Partial<ReportFile> | Partial<Bundle>): boolean {
 }
 
 export type FileContent = Omit<ReportFile, 'mediaType'> | Omit<Bundle, 'mediaType'>;
-/** Indexed by format, from 1. Only reports have a seventh. */
-export type MediaTypes = readonly [string, string, string, string, string, string, string?];
+/** Indexed by format, from 1. */
+export type MediaTypes = readonly [string, string, string, string, string, string, string];
 
 /** Whether a list is longer than verifiers of format 5 accept. */
 function outgrowsFormat5(file: FileContent): boolean {
@@ -69,11 +70,12 @@ export function mediaTypeFor(
   file: FileContent,
 ): string {
   const stated = statedIn('report' in file ? file.report : undefined);
-  if (seventh !== undefined && stated?.unobserved !== undefined) return seventh;
+  const incidents: readonly IncidentEvidence[] = 'report' in file ? file.incidents : [file];
+  const hasNewSetting = incidents.some(({ definitions }) => hasSettingSince7(definitions));
+  if (hasNewSetting || stated?.unobserved !== undefined) return seventh;
   if (file.keyrings.some(isDifference) || outgrowsFormat5(file)) return sixth;
   if (needsFormat5(file)) return fifth;
   const { keyringProofs, timestamps } = file;
-  const incidents: readonly IncidentEvidence[] = 'report' in file ? file.incidents : [file];
   const isDated = incidents.some((one) => one.rules !== undefined || one.timestamps !== undefined);
   if (isDated || timestamps !== undefined || stated?.sla !== undefined) return fourth;
   const isLater = incidents.some(({ definitions }) =>

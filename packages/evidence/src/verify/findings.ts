@@ -1,5 +1,5 @@
 /** Agents' diagnostic findings. They may explain an outage, but never affect a verdict. */
-import { isAboutAgent, type Bundle, type Finding } from '@trustmonitor/protocol';
+import { explainsNothing, type Bundle, type Finding } from '@trustmonitor/protocol';
 import { parseResult } from '../batch/result.ts';
 
 export interface ReportedFinding extends Finding {
@@ -12,7 +12,7 @@ export function findingsIn({ votes }: Pick<Bundle, 'votes'>): readonly ReportedF
   for (const { leaf } of votes) {
     const result = parseResult(leaf, 'a vote');
     const { findings = [] } = result.v === 1 ? {} : result;
-    for (const finding of findings.filter((one) => !isAboutAgent(one))) {
+    for (const finding of findings.filter((one) => !explainsNothing(one))) {
       found.set(JSON.stringify([result.region, finding]), { region: result.region, ...finding });
     }
   }

@@ -82,11 +82,11 @@ describe('results of format 2', () => {
       detail: 'this file is of format 3, this verifier reads up to 2: update it',
     });
     const { net, bytes } = incidentFixture();
-    const later = Buffer.from(bytes).toString().replace('evidence.v1+json', 'evidence.v7+json');
+    const later = Buffer.from(bytes).toString().replace('evidence.v1+json', 'evidence.v8+json');
     const report = verifyBundle(Buffer.from(later), net.root, { verifier: nodeVerifier });
     expect(report).toMatchObject({
       malformed: false,
-      checks: [{ detail: 'this file is of format 7, this verifier reads up to 6: update it' }],
+      checks: [{ detail: 'this file is of format 8, this verifier reads up to 7: update it' }],
     });
     // A file must declare the oldest format that has its check types.
     const third = Buffer.from(bytes).toString().replace('evidence.v1+json', 'evidence.v3+json');

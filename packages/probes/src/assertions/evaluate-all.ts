@@ -10,7 +10,7 @@ import {
 import { excerpt, MAX_DETAIL, messageOf, statusClass } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
-import { inspect } from './evaluate-one.ts';
+import { hidesKeyExchange, inspect } from './evaluate-one.ts';
 import { describeNearMiss } from './near-miss.ts';
 
 const CONTENT_SUBJECTS: ReadonlySet<CheckAssertion['subject']> = new Set([
@@ -66,6 +66,7 @@ export function judge(
 /** Adds a warning for each line that fails. They change neither the vote nor each other's result. */
 export function judgeWarnLines(lines: readonly Assertion[], run: Run): void {
   const details = lines.flatMap((line) => {
+    if (line.subject === 'tls.keyExchange' && hidesKeyExchange(run.answer)) return [];
     try {
       return describeFailure(line, run)?.detail ?? [];
     } catch (error) {

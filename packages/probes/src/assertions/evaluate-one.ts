@@ -16,6 +16,7 @@ import {
   type Warning,
   type CheckAssertion,
 } from '@trustmonitor/protocol';
+import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { asTyped, type Document } from '../document.ts';
 import { compileSchema, type JSONValue, matches, select } from '../engines.ts';
@@ -74,6 +75,8 @@ export function inspect(signed: Assertion, run: Run): Finding | null {
       return inspectTlsVersion(assertion, answer.tlsVersion);
     case 'tls.cipher':
       return inspectText(assertion, answer.tlsCipher, 'the cipher');
+    case 'tls.keyExchange':
+      return inspectKeyExchange(assertion, answer);
     case 'dns.answers':
       return inspectAnswers(assertion, answer.dns?.answers ?? []);
     case 'dns.count':
@@ -87,6 +90,20 @@ export function inspect(signed: Assertion, run: Run): Finding | null {
     case 'page':
       return inspectPage(assertion, answer.page[assertion.metric]);
   }
+}
+
+/** Whether TLS was spoken, but the agent's network has kept the server from choosing. */
+export const hidesKeyExchange = ({ tlsVersion, keyExchange }: Run['answer']): boolean =>
+  tlsVersion !== null && keyExchange === null;
+
+function inspectKeyExchange(
+  assertion: AssertionOn<'tls.keyExchange'>,
+  answer: Run['answer'],
+): Finding | null {
+  if (!hidesKeyExchange(answer))
+    return inspectText(assertion, answer.keyExchange, 'the key exchange');
+  const detail = "this agent's network lets no post-quantum key share through";
+  throw new ProbeFailure('agent_route_failed', `the key exchange is not known: ${detail}`);
 }
 
 function inspectPage(

@@ -31,6 +31,7 @@ const TRANSPORT_HEADERS =
 const HTTP_FIELDS = [
   ...['method', 'headers', 'body', 'auth', 'version', 'followRedirects', 'maxRedirects'],
   ...['maxBodyBytes', 'ipFamily', 'tls', 'traceparent', 'captureBody', 'query', 'idempotent'],
+  'onlyHttp1',
 ];
 
 export function requirePlainHttp({ http }: HttpCheck): void {

@@ -1,12 +1,17 @@
 /** `grpc`: the standard health check (grpc.health.v1). */
-import { connect, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http2';
+import {
+  connect,
+  type IncomingHttpHeaders,
+  type IncomingHttpStatusHeader,
+  type OutgoingHttpHeaders,
+} from 'node:http2';
 import type { Socket } from 'node:net';
 import { type GrpcCheck, INPUT_LIMITS } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { closedFailure, codeOf, ProbeFailure, socketFailure } from '../failure.ts';
 import { percentDecoded } from '../charset.ts';
-import { headOf, MAX_SESSION_MB } from '../http/http2.ts';
 import { recordHead } from '../http/record.ts';
+import { addHeader, type ResponseHead } from '../http/response-head.ts';
 import { connectTo } from '../net/connect.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
@@ -14,6 +19,8 @@ import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
 import { revealHeaders } from '../reveal.ts';
 
+/** Per session, pings, settings and half-sent headers included. */
+const MAX_SESSION_MB = 4;
 const METHOD = '/grpc.health.v1.Health/Check';
 const MAX_MESSAGE_BYTES = INPUT_LIMITS['grpc-bytes'].value;
 const SERVING_STATUS = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'] as const;
@@ -169,4 +176,12 @@ function sessionFailure(error: Error): ProbeFailure {
 
 function malformed(what: string): ProbeFailure {
   return new ProbeFailure('protocol_error', `not a valid gRPC answer: ${what}`);
+}
+
+function headOf(fields: IncomingHttpHeaders & IncomingHttpStatusHeader): ResponseHead {
+  const headers = new Map<string, string>();
+  for (const [name, value = []] of Object.entries(fields)) {
+    if (!name.startsWith(':')) for (const one of [value].flat()) addHeader(headers, name, one);
+  }
+  return { version: '2', status: fields[':status'] ?? 0, headers, cookies: [] };
 }

@@ -2,21 +2,20 @@
 import { isIdempotent, MAX_SHAPED_BYTES, type HttpCheck } from '@trustmonitor/protocol';
 import { judgesContent, needsContent } from '../assertions/evaluate-all.ts';
 import { attempt } from '../attempt.ts';
-import { ProbeFailure } from '../failure.ts';
 import { AccessToken } from '../access-token.ts';
 import type { Cookies } from '../http/cookies.ts';
 import { codingsOf } from '../http/codings.ts';
-import { noHttp2, speaksPlainHttp2 } from '../http/connection.ts';
 import { ContentCollector } from '../http/content.ts';
-import { Http1Required } from '../http/http2.ts';
 import { KeepAlive } from '../http/keep-alive.ts';
 import type { ResponseHead } from '../http/response-head.ts';
 import { plainUrl } from '../http/past-caches.ts';
 import { recordContent, recordHead, recordShape } from '../http/record.ts';
 import { Redirects } from '../http/redirects.ts';
+import type { Hop } from '../http/request.ts';
 import { isJsonType } from '../http/response-shape.ts';
 import { isMedia, isStream, listAwaitedTexts } from '../http/streams.ts';
 import { challengeIn, namesStatus } from '../http/turned-away.ts';
+import { chooseVersion, sendByVersion, type SendHop } from '../http/versions.ts';
 import type { Probe, ProbeContext } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { valuesNeedContent } from '../values/read-values.ts';
@@ -63,57 +62,22 @@ function follow(run: Run, check: HttpCheck, cookies?: Cookies): Promise<URL> {
 }
 
 async function sendHops(run: Run, check: HttpCheck, redirects: Redirects): Promise<URL> {
-  const send = { '1.1': sendHop, '2': sendHopByHttp2, auto: sendHopByEither }[check.http.version];
-  const keepAlive = new KeepAlive(run, redirects);
-  while (await send(run, check, redirects, keepAlive));
+  const version = chooseVersion(check);
+  const keepAlive = new KeepAlive(run, redirects, version);
+  const send: SendHop = (instead) =>
+    sendHop(run, check, redirects, instead ? new KeepAlive(run, redirects, instead) : keepAlive);
+  while (await sendByVersion(run, check, version, redirects.request, send));
   run.finalUrl = plainUrl(redirects.request.url);
+  const [failure] = run.browserFailures;
+  if (failure !== undefined && isWebPage(redirects.request, run.answer)) throw failure;
   return run.finalUrl;
 }
 
-/** Apache asks for HTTP/1.1 where a path needs a client certificate, and IIS for Windows authentication. */
-async function sendHopByEither(
-  run: Run,
-  check: HttpCheck,
-  redirects: Redirects,
-  keepAlive: KeepAlive,
-): Promise<boolean> {
-  const { headers } = run.answer;
-  try {
-    return await sendHop(run, check, redirects, keepAlive);
-  } catch (error) {
-    const isAnswered = run.answer.headers !== headers;
-    if (!(error instanceof Http1Required) || isAnswered) throw error;
-    return sendHopAgainByHttp1(run, check, redirects);
-  }
-}
-
-function sendHopAgainByHttp1(run: Run, check: HttpCheck, redirects: Redirects): Promise<boolean> {
-  run.markRefused('processingUs');
-  const older: HttpCheck = { ...check, http: { ...check.http, version: '1.1' } };
-  return sendHop(run, older, redirects, new KeepAlive(run, redirects));
-}
-
-/** A site that speaks HTTP/2 over TLS may redirect to it from a plain port that only knows 1.1. */
-async function sendHopByHttp2(
-  run: Run,
-  check: HttpCheck,
-  redirects: Redirects,
-  keepAlive: KeepAlive,
-): Promise<boolean> {
-  const { url, method } = redirects.request;
-  const { status } = run.seen;
-  try {
-    return await sendHop(run, check, redirects, keepAlive);
-  } catch (error) {
-    const isUnanswered =
-      error instanceof ProbeFailure &&
-      ['protocol_error', 'read_reset'].includes(error.failureClass) &&
-      run.seen.status === status;
-    const mayRedirect = check.http.followRedirects && (method === 'GET' || method === 'HEAD');
-    if (!isUnanswered || !mayRedirect || !speaksPlainHttp2(check.http, url)) throw error;
-    if (await sendHopAgainByHttp1(run, check, redirects)) return true;
-    throw noHttp2();
-  }
+/** Browsers also show a response that names no type. */
+function isWebPage({ headers: sent }: Hop, { status, headers }: Run['answer']): boolean {
+  const type = headers.get('content-type');
+  if (type !== undefined) return /^(?:text\/html|application\/xhtml\+xml)\b/i.test(type);
+  return status === 200 && sent.get('accept')?.includes('text/html') === true;
 }
 
 /** Sends one request and records the response. True if another must follow. */
@@ -162,6 +126,7 @@ export function collectorFor(
     codings: codingsOf(head),
     url: check.url,
     warn: run.warn,
+    onBrowserFailure: (failure) => run.browserFailures.push(failure),
     ...(isEndless && { stream: { awaited: listAwaitedTexts(lines) } }),
   });
 }

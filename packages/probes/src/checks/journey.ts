@@ -244,7 +244,7 @@ class Journey {
 
   reported(whole: Attempt): Attempt {
     const failed = this.overall?.failedAssertions ?? [];
-    const { response = null, clues } = this.decisive ?? {};
+    const { response = null, clues, keyExchange } = this.decisive ?? {};
     const read = [whole.values ?? [], this.decisive?.values ?? []].flat();
     const values = {
       measurements: read.flatMap(({ measurements }) => measurements),
@@ -259,6 +259,7 @@ class Journey {
           failedAssertions: failedAssertions.slice(0, MAX_REPORTED_ASSERTIONS),
         },
         ...(this.steps.length === 0 ? {} : { steps: this.steps }),
+        keyExchange,
         mistimedSteps: listMistimed(this.attempts),
         ...(clues === undefined ? {} : { clues }),
         ...(read.length > 0 && { values }),

@@ -10,6 +10,7 @@ export const probeTls: Probe<TlsCheck> = (check, context) =>
   attempt(check, context, async (run) => {
     const { host, port, tls } = check;
     const endpoint = { host, port, ipFamily: tls.ipFamily };
-    const socket = await connectTls(run, endpoint, tlsProfile(tls, run.secrets), tls.alpn);
+    const profile = tlsProfile(tls, run.secrets, 'browser');
+    const socket = await connectTls(run, endpoint, profile, tls.alpn);
     if (tls.client !== null) await awaitAcceptance(run, socket);
   });

@@ -36,7 +36,7 @@ export const probeWebsocket: Probe<WebsocketCheck> = (check, context) =>
     const url = new URL(check.url);
     run.finalUrl = url;
     const { ipFamily, tls } = check.websocket;
-    const profile = url.protocol === 'wss:' ? tlsProfile(tls, run.secrets) : null;
+    const profile = url.protocol === 'wss:' ? tlsProfile(tls, run.secrets, 'browser') : null;
     const socket = await connectTo(run, { ...hostAndPort(url), ipFamily }, profile);
     const message = await converse(run, check, socket);
     if (message === null) return;

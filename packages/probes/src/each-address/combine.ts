@@ -4,7 +4,7 @@
  * It is up if any address is. Its steps list the failing ones, which make the round `partial`.
  */
 import { isIP } from 'node:net';
-import { failureWords, type Step, type Warning } from '@trustmonitor/protocol';
+import { failureWords, isPostQuantum, type Step, type Warning } from '@trustmonitor/protocol';
 import { excerpt, MAX_DETAIL } from '../failure.ts';
 import { MAX_ADDRESSES } from '../net/resolve.ts';
 import { joinExpiring } from '../net/validity.ts';
@@ -63,6 +63,7 @@ export function combine(unordered: readonly Part[], lookup: Attempt): Attempt {
     ...attempt,
     ...(up.length > 0 && timesWithin(boundSlowest(up.map((part) => boundsOf(part.attempt))))),
     ...(values && { values }),
+    keyExchange: findWeakestKeyExchange(up),
     startedAtMs: lookup.startedAtMs,
     timeoutMs: Math.max(...steps.map(({ timeoutMs }) => timeoutMs)),
     failure,
@@ -87,6 +88,12 @@ const boundSlowest = (all: readonly Bounds[]): Bounds =>
     least: b.least.totalUs > a.least.totalUs ? b.least : a.least,
     most: b.most.totalUs > a.most.totalUs ? b.most : a.most,
   }));
+
+/** A name is post-quantum only if all its addresses are. */
+function findWeakestKeyExchange(up: readonly Part[]): string | undefined {
+  const all = up.flatMap(({ attempt }) => attempt.keyExchange ?? []);
+  return all.find((one) => !isPostQuantum(one)) ?? all[0];
+}
 
 /** A revoked one, or else the first to expire. Of the addresses that share it, the slowest. */
 function findWorstCertificate(up: readonly Part[]): Part | undefined {

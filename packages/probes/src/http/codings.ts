@@ -1,9 +1,9 @@
 /** Decodes content and transfer codings as browsers do, within a size limit. */
 import { INPUT_LIMITS } from '@trustmonitor/protocol';
 import { promisify } from 'node:util';
-import zlib, { type ZlibOptions } from 'node:zlib';
+import zlib, { type ZlibOptions, type ZstdOptions } from 'node:zlib';
 import { codeOf, messageOf, ProbeFailure } from '../failure.ts';
-import type { ResponseHead, Warn } from './response-head.ts';
+import type { ResponseHead } from './response-head.ts';
 
 /** The same limit as curl's. */
 const MAX_CODINGS = INPUT_LIMITS['content-encodings'].value;
@@ -12,7 +12,8 @@ const SYNC_BYTES = 16_384;
 /** So are those that decode to no more than this, which takes about as long as a TLS handshake. */
 const SYNC_DECODED_BYTES = 524_288;
 
-type Options = Pick<ZlibOptions, 'finishFlush' | 'maxOutputLength' | 'chunkSize'>;
+type Options = Pick<ZlibOptions, 'finishFlush' | 'maxOutputLength' | 'chunkSize'> &
+  Pick<ZstdOptions, 'params'>;
 type Decompress = (data: Buffer, options: Options) => Promise<Buffer>;
 
 /** Decoders are tried in order. `oddity` is the warning if a lenient one was needed. */
@@ -21,12 +22,15 @@ interface Decoder {
   readonly options?: Options;
   readonly startOf?: (data: Buffer) => number;
   readonly oddity?: string;
+  /** Why browsers fail where this one is needed. */
+  readonly refusal?: string;
 }
 
 const gunzip = decompressWith(zlib.gunzip, zlib.gunzipSync);
 const inflate = decompressWith(zlib.inflate, zlib.inflateSync);
 const inflateRaw = decompressWith(zlib.inflateRaw, zlib.inflateRawSync);
 const unbrotli = decompressWith(zlib.brotliDecompress, zlib.brotliDecompressSync);
+const unzstd = decompressWith(zlib.zstdDecompress, zlib.zstdDecompressSync);
 
 const TRUNCATED = { options: { finishFlush: zlib.constants.Z_SYNC_FLUSH }, oddity: 'ends early' };
 const BROTLI_TRUNCATED = {
@@ -39,6 +43,15 @@ const GZIP: readonly Decoder[] = [
   { decompress: gunzip },
   { decompress: gunzip, ...TRUNCATED },
   { decompress: inflateRaw, startOf: endOfGzipHeader, oddity: WRONG_SUM },
+];
+const ZSTD: readonly Decoder[] = [
+  { decompress: unzstd, options: { params: { [zlib.constants.ZSTD_d_windowLogMax]: 23 } } },
+  {
+    decompress: unzstd,
+    refusal:
+      'the zstd content has a window of more than 8 MB, which browsers refuse (RFC 9659): compress it at level 19 or ' +
+      'less. To check without zstd, write `headers: { accept-encoding: gzip }` under `http`',
+  },
 ];
 const DECODERS: ReadonlyMap<string, readonly Decoder[]> = new Map([
   ['gzip', GZIP],
@@ -54,8 +67,14 @@ const DECODERS: ReadonlyMap<string, readonly Decoder[]> = new Map([
     ],
   ],
   ['br', [{ decompress: unbrotli }, { decompress: unbrotli, ...BROTLI_TRUNCATED }]],
-  ['zstd', [{ decompress: decompressWith(zlib.zstdDecompress, zlib.zstdDecompressSync) }]],
+  ['zstd', ZSTD],
 ]);
+
+/** Of content that could be decoded all the same. */
+export interface Flaw {
+  readonly detail: string;
+  readonly failsBrowsers: boolean;
+}
 
 export const ACCEPTED_CODINGS: readonly string[] = ['gzip', 'deflate', 'br', 'zstd'];
 
@@ -87,19 +106,22 @@ export async function decoded(
   compressed: Buffer,
   coding: string,
   limit: number,
-  warn: Warn,
+  onFlaw: (flaw: Flaw) => void,
 ): Promise<Buffer | null> {
   let reason = '';
-  for (const { decompress, options, startOf, oddity } of DECODERS.get(coding) ?? []) {
+  for (const { decompress, options, startOf, oddity, refusal } of DECODERS.get(coding) ?? []) {
+    let content: Buffer | null = null;
     try {
       const data = startOf === undefined ? compressed : compressed.subarray(startOf(compressed));
-      const content = await decompress(data, { ...options, maxOutputLength: Math.max(1, limit) });
-      if (oddity !== undefined) warn('http_content_encoding', `the ${coding} content ${oddity}`);
-      return content;
+      content = await decompress(data, { ...options, maxOutputLength: Math.max(1, limit) });
+      if (oddity !== undefined)
+        onFlaw({ detail: `the ${coding} content ${oddity}`, failsBrowsers: false });
     } catch (error) {
-      if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE') return null;
       reason ||= messageOf(error);
+      if (codeOf(error) !== 'ERR_BUFFER_TOO_LARGE') continue;
     }
+    if (refusal !== undefined) onFlaw({ detail: refusal, failsBrowsers: true });
+    return content;
   }
   throw new ProbeFailure('protocol_error', `the ${coding} content does not decompress: ${reason}`);
 }
@@ -118,7 +140,10 @@ export async function decodedAtOnce(
   // zlib allocates another buffer if it fills one.
   const options = { maxOutputLength, chunkSize: maxOutputLength + zlib.constants.Z_MIN_CHUNK };
   const strict = DECODERS.get(coding)?.[0];
-  return (await strict?.decompress(compressed, options).catch(() => null)) ?? null;
+  return (
+    (await strict?.decompress(compressed, { ...strict.options, ...options }).catch(() => null)) ??
+    null
+  );
 }
 
 function decompressWith(

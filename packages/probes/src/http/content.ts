@@ -1,7 +1,7 @@
 /** A response's content within its limits: counted, hashed, decompressed, and kept if wanted. */
 import { createHash, hash, type Hash } from 'node:crypto';
 import { closedFailure, ProbeFailure } from '../failure.ts';
-import { decoded, decodedAtOnce } from './codings.ts';
+import { decoded, decodedAtOnce, type Flaw } from './codings.ts';
 import { compareWithLast, type Decoded } from './last-body.ts';
 import type { Warn } from './response-head.ts';
 
@@ -24,6 +24,7 @@ export interface ContentPlan {
   /** A compressed body is compared with the last one of this URL. */
   readonly url?: string;
   readonly warn: Warn;
+  readonly onBrowserFailure?: (failure: ProbeFailure) => void;
   /** Set for a response that need not end. Reading stops once it has sent something, and all the `awaited` texts. */
   readonly stream?: { readonly awaited: readonly string[] | null };
 }
@@ -128,28 +129,28 @@ export class ContentCollector {
 
   /** Null if it is too large. Only a body that decodes is remembered. */
   private async decode(body: Buffer): Promise<Content | null> {
-    const { url = '', codings, maxBytes, keepBytes, warn } = this.plan;
+    const { url = '', codings, maxBytes, keepBytes } = this.plan;
     const source = `${codings.join()} ${maxBytes} ${keepBytes} ${url}`;
     const { last, isSame, remember } = compareWithLast(source, body, keepBytes);
     if (last !== undefined && isSame) {
-      for (const warning of last.warnings) warn(...warning);
+      for (const flaw of last.flaws) this.report(flaw);
       return { bytes: last.bytes, sha256: last.sha256, kept: null };
     }
-    const warnings: Parameters<Warn>[] = [];
-    const content = await this.decompress(body, last, (...warning) => {
-      warnings.push(warning);
-      warn(...warning);
+    const flaws: Flaw[] = [];
+    const content = await this.decompress(body, last, (flaw) => {
+      flaws.push(flaw);
+      this.report(flaw);
     });
     if (content === null) return null;
     const whole = summarise(content, keepBytes);
-    remember({ bytes: whole.bytes, sha256: whole.sha256, warnings });
+    remember({ bytes: whole.bytes, sha256: whole.sha256, flaws });
     return whole;
   }
 
   private async decompress(
     body: Buffer,
     last: Decoded | undefined,
-    warn: Warn,
+    onFlaw: (flaw: Flaw) => void,
   ): Promise<Buffer | null> {
     const { codings, maxBytes } = this.plan;
     let content = body;
@@ -158,7 +159,7 @@ export class ContentCollector {
       if (content.length === 0) break;
       const next =
         (last && (await decodedAtOnce(content, coding, maxBytes, last.bytes))) ??
-        (await decoded(content, coding, maxBytes, warn));
+        (await decoded(content, coding, maxBytes, onFlaw));
       if (next === null) {
         this.stop(`${content.length} bytes decompress to more than ${maxBytes}`);
         return null;
@@ -166,6 +167,11 @@ export class ContentCollector {
       content = next;
     }
     return content;
+  }
+
+  private report({ detail, failsBrowsers }: Flaw): void {
+    if (failsBrowsers) this.plan.onBrowserFailure?.(new ProbeFailure('protocol_error', detail));
+    else this.plan.warn('http_content_encoding', detail);
   }
 
   private stop(reason: string): void {
@@ -180,7 +186,7 @@ export class ContentCollector {
   }
 }
 
-function summarise(content: Buffer, keepBytes: number): Content & Omit<Decoded, 'warnings'> {
+function summarise(content: Buffer, keepBytes: number): Content & Omit<Decoded, 'flaws'> {
   const kept = keepBytes > 0 && content.length <= keepBytes ? content : null;
   return { bytes: content.length, sha256: hash('sha256', content), kept };
 }

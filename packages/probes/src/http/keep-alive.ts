@@ -13,7 +13,7 @@
  * A request that may have failed because of all this is repeated on a new connection, and leaves no trace in the result.
  */
 import { hash } from 'node:crypto';
-import type { HttpCheck } from '@trustmonitor/protocol';
+import type { HttpCheck, HttpVersion } from '@trustmonitor/protocol';
 import { BoundedCache } from '../cache.ts';
 import { closedFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
@@ -64,12 +64,14 @@ function leadsAsBefore(place: string, url: URL): boolean {
 export class KeepAlive {
   readonly #run: Run;
   readonly #redirects: Redirects;
+  readonly #version: HttpVersion;
   #sent = 0;
   /** Of the last request, if it led to the same origin. */
   #previous: string | null = null;
   #kept: Connection | null = null;
 
-  constructor(run: Run, redirects: Redirects) {
+  constructor(run: Run, redirects: Redirects, version: HttpVersion) {
+    this.#version = version;
     this.#run = run;
     this.#redirects = redirects;
   }
@@ -107,13 +109,13 @@ export class KeepAlive {
     if (!http.followRedirects || headers.has('connection')) return null;
     if (http.proxy !== undefined && url.protocol === 'http:') return null;
     const via = `${this.#run.context.pins?.key} ${http.proxy?.url}`;
-    const place = `${this.#sent} ${method} ${http.version} ${via} ${url.origin} ${first}`;
+    const place = `${this.#sent} ${method} ${this.#version} ${via} ${url.origin} ${first}`;
     return place.length > MAX_PLACE_CHARS ? null : place;
   }
 
   async #sendClosing(check: HttpCheck, contentOf: ContentOf): Promise<Response> {
     const hop = this.#redirects.request;
-    const connection = await connectFor(this.#run, check, hop);
+    const connection = await connectFor(this.#run, check, hop, this.#version);
     const response = await connection.exchange(hop, contentOf, false);
     connection.close();
     return response;
@@ -134,7 +136,7 @@ export class KeepAlive {
     const doubt = new Doubt(run, reused === null ? null : recall(reused), () => this.#close());
     // A confirming check may start while this one still waits.
     note(reused, 'untried');
-    const connection = (this.#kept ??= await connectFor(run, check, hop));
+    const connection = (this.#kept ??= await connectFor(run, check, hop, this.#version));
     const onHead: ContentOf = (head) => {
       doubt.takeStatus(head.status);
       const content = contentOf(head);

@@ -1,7 +1,7 @@
 /** What each URL's last compressed body decoded to, so that the same bytes need not be decompressed again. */
 import { hash } from 'node:crypto';
 import { BoundedCache } from '../cache.ts';
-import type { Warn } from './response-head.ts';
+import type { Flaw } from './codings.ts';
 
 /** gzip and deflate end in a checksum of their content. */
 const TAIL_BYTES = 16;
@@ -10,7 +10,7 @@ const MAX_SOURCE_CHARS = 1_000;
 export interface Decoded {
   readonly bytes: number;
   readonly sha256: string;
-  readonly warnings: readonly Parameters<Warn>[];
+  readonly flaws: readonly Flaw[];
 }
 
 interface Seen {

@@ -2,8 +2,11 @@
 import { isIP, type Socket } from 'node:net';
 import type { HttpProxy } from '@trustmonitor/protocol';
 import { closedFailure, ProbeFailure, socketFailure, toProbeFailure } from '../failure.ts';
-import { connectTcp, type Endpoint } from '../net/connect.ts';
+import { connectTcp, type Endpoint, routeThrough } from '../net/connect.ts';
+import type { Route } from '../net/handshake.ts';
 import { canonicalHost, hostAndPort } from '../net/host-name.ts';
+import type { TlsProfile } from '../net/tls-profile.ts';
+import type { TlsServer } from '../probe.ts';
 import type { Run } from '../run.ts';
 import type { Forwarding } from './http1.ts';
 import { listIpv4, requirePermitted } from './proxied-names.ts';
@@ -73,6 +76,16 @@ export async function openTunnel(
     const isDoubtful = isIP(address) === 6 && error.failureClass === 'connect_unreachable';
     throw isDoubtful ? new ProbeFailure(error.failureClass, error.message, 'network') : error;
   }
+}
+
+export function routeByProxy(
+  via: NonNullable<TlsServer['via']>,
+  { host, port }: Pick<Endpoint, 'host' | 'port'>,
+  profile: TlsProfile,
+  alpn: readonly string[],
+): Route {
+  const server = { host, port, name: profile.serverName ?? host, via };
+  return routeThrough((run) => openTunnel(run, via.proxy, server), server, profile, alpn);
 }
 
 /** Throws unless the proxy gets any answer from the server. Most proxies allow tunnels only to the ports of HTTPS. */

@@ -54,8 +54,15 @@ export function recordHead(run: Run, assertions: readonly Assertion[], head: Res
 }
 
 /** Records the shape of the headers; `recordContent` adds that of the body. */
-export function recordShape(run: Run, { headers }: ResponseHead): void {
-  run.seen.shape = { headers: headerNamesOf(headers), json: null };
+export function recordShape(run: Run, head: ResponseHead): void {
+  run.seen.shape = { headers: headerNamesOf(asInHttp1(head)), json: null };
+}
+
+/** With the headers that frame a response in HTTP/1.1, so that a change of the version is no change of the shape. */
+function asInHttp1({ version, headers }: ResponseHead): ResponseHead['headers'] {
+  if (version !== '2') return headers;
+  const framed = new Map(headers).set('connection', 'close');
+  return headers.has('content-length') ? framed : framed.set('transfer-encoding', 'chunked');
 }
 
 function keep(run: Run, head: Pick<ResponseHead, 'headers'>, name: string): void {

@@ -19,12 +19,12 @@ export interface ResponseHead {
 }
 
 const STATUS_LINE = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
-const FIELD_NAME = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
+export const FIELD_NAME = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
 /** A line that does not end in CRLF, a folded line, or a control character. */
 // eslint-disable-next-line no-control-regex -- matches control characters on purpose
 const ODD = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]|[^\r]\n|\r(?!\n)|\n[\t ]/;
 // eslint-disable-next-line no-control-regex -- as above
-const CONTROL = /[\0-\x08\x0a-\x1f\x7f]/;
+export const CONTROL = /[\0-\x08\x0a-\x1f\x7f]/;
 
 /** Conflicting duplicates may be an attack, and browsers reject them (RFC 9112 section 6.3). */
 const SINGLE: ReadonlySet<string> = new Set(['content-length', 'content-disposition', 'location']);
@@ -33,8 +33,7 @@ const SINGLE: ReadonlySet<string> = new Set(['content-length', 'content-disposit
 export function readHead(text: string, warn: Warn): ResponseHead {
   const lines = ODD.test(text) ? normalizeLines(text, warn) : text.split('\r\n');
   const { version, status } = readStatusLine(lines[0] ?? '', warn);
-  const headers = new Map<string, string>();
-  const cookies: string[] = [];
+  const fields: [name: string, value: string][] = [];
   for (let i = 1; i < lines.length; i += 1) {
     const line = lines[i] ?? '';
     const colon = line.indexOf(':');
@@ -45,14 +44,26 @@ export function readHead(text: string, warn: Warn): ResponseHead {
     }
     if (name.length < colon)
       warn('http_header_space', `the header ${quoted(name)} has a space before its colon`);
-    const key = name.toLowerCase();
-    const value = line.slice(colon + 1).trim();
-    if (key === 'set-cookie') cookies.push(value);
-    if (SINGLE.has(key) && headers.has(key)) addDuplicate(headers, key, value, warn);
-    else addHeader(headers, key, value);
+    fields.push([name.toLowerCase(), line.slice(colon + 1)]);
   }
   const reason = lines[0]?.slice('HTTP/1.1 200 '.length) ?? '';
-  return { version, status, reason, headers, cookies };
+  return { version, status, reason, ...collectHeaders(fields, warn) };
+}
+
+/** The names are in lower case. */
+export function collectHeaders(
+  fields: Iterable<readonly [name: string, value: string]>,
+  warn: Warn,
+): Pick<ResponseHead, 'headers' | 'cookies'> {
+  const headers = new Map<string, string>();
+  const cookies: string[] = [];
+  for (const [name, sent] of fields) {
+    const value = sent.trim();
+    if (name === 'set-cookie') cookies.push(value);
+    if (SINGLE.has(name) && headers.has(name)) addDuplicate(headers, name, value, warn);
+    else addHeader(headers, name, value);
+  }
+  return { headers, cookies };
 }
 
 /** Splits an irregular head into lines. */

@@ -2,33 +2,21 @@
 import net, { isIP } from 'node:net';
 import tls, { type TLSSocket } from 'node:tls';
 import type { CheckDefinition, IpFamily } from '@trustmonitor/protocol';
-import { closedFailure, ProbeFailure } from '../failure.ts';
-import type { Issued } from '../x509.ts';
+import type { TlsServer } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { certificateFailure } from './certificate-failure.ts';
-import { ownCertificateOf, peerOf } from './certificates.ts';
-import { withExpiring } from './validity.ts';
 import { certificateName } from './host-name.ts';
 import { connectFirst } from './connect-first.ts';
+import { type Route, shakeHands } from './handshake.ts';
+import type { Candidates } from './race.ts';
 import { resolveTarget } from './resolve.ts';
-import { isHandshakeAlert, isLegacyRefusal, tlsFailure } from './tls-failure.ts';
 import type { TlsProfile } from './tls-profile.ts';
+import { secure } from './verify-peer.ts';
 
 export interface Endpoint {
   /** A name or an address, as configured. */
   readonly host: string;
   readonly port: number;
   readonly ipFamily: IpFamily;
-}
-
-/** Its connection stays open until the attempt ends, for a protocol that must take leave. Send no secret over it. */
-export class RefusedCertificate extends ProbeFailure {
-  readonly socket: TLSSocket;
-
-  constructor({ failureClass, message }: ProbeFailure, socket: TLSSocket) {
-    super(failureClass, message);
-    this.socket = socket;
-  }
 }
 
 export function ipFamilyOf(check: CheckDefinition): IpFamily {
@@ -58,54 +46,71 @@ export async function connectTcp(
   );
 }
 
-/** TCP and TLS in one go: `tls.connect` around an existing socket makes two of them. */
 export async function connectTls(
   run: Run,
   endpoint: Endpoint,
   profile: TlsProfile,
   alpn: readonly string[],
 ): Promise<TLSSocket> {
-  const { host, port, ipFamily } = endpoint;
-  const addresses = await resolveTarget(run, host, ipFamily);
-  const connect = async (context: tls.SecureContext): Promise<TLSSocket> => {
-    const options = optionsFor(host, profile, alpn, context);
-    const socket = await connectFirst(run, addresses, (address) =>
-      startTls({ ...options, host: address, port, autoSelectFamily: false }),
-    );
-    return secure(run, socket, host, profile);
-  };
-  try {
-    return await connect(profile.context);
-  } catch (error) {
-    if (isHandshakeAlert(error)) {
-      run.markRefused('tlsUs');
-      return connect(profile.fullContext());
-    }
-    if (profile.legacyContext === null || !isLegacyRefusal(error)) throw error;
-    run.markRefused('tlsUs');
-    const socket = await connect(profile.legacyContext());
-    run.warn(
-      'tls_legacy_renegotiation',
-      'the server has no secure renegotiation (RFC 5746): browsers open it, clients with OpenSSL 3 ' +
-        'do not. To count it as down, write `legacyRenegotiation: false` under `tls`',
-    );
-    return socket;
-  }
+  const addresses = await resolveTarget(run, endpoint.host, endpoint.ipFamily);
+  return shakeHands(run, routeDirectly(endpoint, addresses, profile, alpn));
 }
 
-/** TLS over a connection that already carried plain text: STARTTLS, or a proxy's tunnel. */
+/** TCP and TLS in one go: `tls.connect` around an existing socket makes two of them. */
+export function routeDirectly(
+  { host, port }: Pick<Endpoint, 'host' | 'port'>,
+  candidates: Candidates<string>,
+  profile: TlsProfile,
+  alpn: readonly string[],
+): Route {
+  let addresses = candidates;
+  const name = profile.serverName ?? host;
+  return {
+    host,
+    profile,
+    listServers: () => addresses.known.map((address) => ({ host: address, port, name })),
+    async open(run, context) {
+      const options = optionsFor(host, profile, alpn, context);
+      const socket = await connectFirst(run, addresses, (address) =>
+        startTls({ ...options, host: address, port, autoSelectFamily: false }),
+      );
+      if (run.seen.address !== null) addresses = { known: [run.seen.address], later: null };
+      return socket;
+    },
+  };
+}
+
+/** `openTunnel` is called for each handshake. */
+export function routeThrough(
+  openTunnel: (run: Run) => Promise<net.Socket>,
+  server: TlsServer,
+  profile: TlsProfile,
+  alpn: readonly string[],
+): Route {
+  const { host } = server;
+  return {
+    host,
+    profile,
+    listServers: () => [server],
+    open: async (run, context) =>
+      startTlsOver(await openTunnel(run), optionsFor(host, profile, alpn, context)),
+  };
+}
+
+/** STARTTLS. A second handshake would need the whole conversation again, so this one accepts all that it may. */
 export function upgradeToTls(
   run: Run,
   socket: net.Socket,
   { host }: Pick<Endpoint, 'host'>,
   profile: TlsProfile,
-  alpn: readonly string[] = [],
 ): Promise<TLSSocket> {
+  const context = profile.contextFor(profile.hello, profile.allowsLegacy);
+  return secure(run, startTlsOver(socket, optionsFor(host, profile, [], context)), host, profile);
+}
+
+function startTlsOver(socket: net.Socket, options: tls.ConnectionOptions): TLSSocket {
   socket.removeAllListeners('data').removeAllListeners('end').removeAllListeners('close');
-  // A retry would need a new connection, so offer everything at once.
-  const context = profile.legacyContext?.() ?? profile.fullContext();
-  const options = optionsFor(host, profile, alpn, context);
-  return secure(run, startTls({ ...options, socket }), host, profile);
+  return startTls({ ...options, socket });
 }
 
 function optionsFor(
@@ -134,50 +139,4 @@ function optionsFor(
 function startTls(options: tls.ConnectionOptions & { autoSelectFamily?: boolean }): TLSSocket {
   const socket = tls.connect(options);
   return Object.assign(socket, { getPeerCertificate: () => ({}) });
-}
-
-function secure(
-  run: Run,
-  socket: TLSSocket,
-  host: string,
-  profile: TlsProfile,
-): Promise<TLSSocket> {
-  const startedAt = performance.now();
-  run.onClose(() => socket.destroy());
-  return run.step('tls', (done, fail) => {
-    const onClose = (): void => fail(closedFailure('tls'));
-    // Never removed: an unhandled error would crash the process.
-    socket.on('error', (error: Error) => fail(tlsFailure(error, profile)));
-    socket.once('close', onClose);
-    let staple: Buffer | null = null;
-    socket.once('OCSPResponse', (answer: Buffer | null) => (staple = answer ?? null));
-    socket.once('secureConnect', () => {
-      run.mark('tlsUs', startedAt);
-      socket.off('close', onClose);
-      try {
-        const issued = verifyPeer(run, socket, host, profile);
-        if (issued !== null) run.handshakes.push({ issued, staple });
-        done(socket);
-      } catch (error) {
-        fail(error);
-      }
-    });
-  });
-}
-
-/** Records the TLS details, and throws if the certificate is unacceptable. Returns it if it verified. */
-function verifyPeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfile): Issued | null {
-  const { answer, seen } = run;
-  answer.tlsVersion = seen.tlsVersion = socket.getProtocol();
-  answer.tlsCipher = seen.tlsCipher = socket.getCipher().name;
-  const peer = peerOf(socket, profile);
-  seen.certificates = [...(peer?.observed ?? [])];
-  answer.certificateExpiresAtMs = peer?.expiresAtMs ?? null;
-  answer.expiring = withExpiring(answer.expiring, peer, { address: run.context.pins?.find(host) });
-  answer.expiring = withExpiring(answer.expiring, ownCertificateOf(profile), { isClient: true });
-  const name = certificateName(profile.serverName ?? host);
-  const failure = certificateFailure(socket, peer, profile.acceptsAnyName === true ? null : name);
-  seen.tlsVerified = failure === null;
-  if (profile.verify && failure !== null) throw new RefusedCertificate(failure, socket);
-  return failure === null ? (peer?.issued ?? null) : null;
 }

@@ -45,7 +45,7 @@ export function isLegacyRefusal(error: unknown): boolean {
   return error instanceof ProbeFailure && codeOf(error.cause) === LEGACY_RENEGOTIATION;
 }
 
-/** Whether offering more key exchanges might help. */
+/** Whether offering other key exchanges or ciphers might help. */
 export function isHandshakeAlert(error: unknown): boolean {
   return error instanceof ProbeFailure && HANDSHAKE_ALERTS.has(codeOf(error.cause));
 }

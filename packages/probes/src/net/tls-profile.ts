@@ -1,24 +1,22 @@
 /** A target's TLS settings and their secure contexts. */
 import { constants, hash } from 'node:crypto';
-import {
-  createSecureContext,
-  DEFAULT_CIPHERS,
-  type SecureContext,
-  type SecureVersion,
-} from 'node:tls';
+import { createSecureContext, type SecureContext, type SecureVersion } from 'node:tls';
 import { trustMachineAuthorities } from '@trustmonitor/outbound';
 import type { Secrets, TlsSettings, TlsVersion } from '@trustmonitor/protocol';
 import { BoundedCache } from '../cache.ts';
 import { messageOf, ProbeFailure } from '../failure.ts';
+import { type Hello, OFFERS } from './hellos.ts';
 import { trustAnchors, type TrustAnchors } from './trust-anchors.ts';
 import { reveal } from '../reveal.ts';
 
 export interface TlsProfile {
-  readonly context: SecureContext;
-  /** Offers all key exchanges, for servers that support none of the common ones. */
-  readonly fullContext: () => SecureContext;
-  /** The context for servers without secure renegotiation (RFC 5746); null if they are refused. */
-  readonly legacyContext: (() => SecureContext) | null;
+  /** The one to send first. */
+  readonly hello: Hello;
+  /** `isLegacy` accepts a server without secure renegotiation (RFC 5746). */
+  contextFor(hello: Hello, isLegacy: boolean): SecureContext;
+  readonly allowsLegacy: boolean;
+  /** Short keys, and old ciphers and signature algorithms. */
+  readonly allowsWeak: boolean;
   readonly verify: boolean;
   /** The name to send (SNI) and to check; null for that of the host. */
   readonly serverName: string | null;
@@ -35,15 +33,17 @@ export interface TlsProfile {
 const MIN_VERSION: TlsVersion = '1.2';
 const MAX_VERSION: TlsVersion = '1.3';
 
-/**
- * OpenSSL 3.5 also generates an ML-KEM key per connection, a third of a handshake's CPU time. The
- * few servers that require it get a second handshake.
- */
-const USUAL_GROUPS = 'X25519:P-256:P-384';
 const MAX_CONTEXTS = 256;
 
-/** With `secrets` null, the client certificate is omitted, as for a foreign origin. */
-export function tlsProfile(settings: TlsSettings, secrets: Secrets | null): TlsProfile {
+export const acceptsOldVersions = ({ minVersion = MIN_VERSION }: TlsSettings): boolean =>
+  minVersion < MIN_VERSION;
+
+/** With `secrets` null, the client certificate is omitted, as for a foreign origin. `usual` is the hello of the check's type. */
+export function tlsProfile(
+  settings: TlsSettings,
+  secrets: Secrets | null,
+  usual: Hello = 'compact',
+): TlsProfile {
   const { verify, serverName, ca, minVersion = MIN_VERSION, maxVersion = MAX_VERSION } = settings;
   const client =
     settings.client === null || secrets === null
@@ -54,7 +54,7 @@ export function tlsProfile(settings: TlsSettings, secrets: Secrets | null): TlsP
     client,
     minVersion,
     maxVersion,
-    allowsWeak: !verify || minVersion < MIN_VERSION,
+    allowsWeak: !verify || acceptsOldVersions(settings),
   };
   return {
     verify,
@@ -63,12 +63,10 @@ export function tlsProfile(settings: TlsSettings, secrets: Secrets | null): TlsP
     maxVersion,
     clientCertificate: client?.certificate ?? null,
     anchors: anchors.get(keyOf(ca), () => trustAnchors(ca)),
-    context: contextOf({ ...options, hello: 'usual' }),
-    fullContext: () => contextOf({ ...options, hello: 'whole' }),
-    legacyContext:
-      settings.legacyRenegotiation === false
-        ? null
-        : () => contextOf({ ...options, hello: 'legacy' }),
+    hello: settings.plainHello === true ? 'plain' : usual,
+    contextFor: (hello, isLegacy) => contextOf({ ...options, hello, isLegacy }),
+    allowsLegacy: settings.legacyRenegotiation !== false,
+    allowsWeak: options.allowsWeak,
   };
 }
 
@@ -79,8 +77,8 @@ interface ContextOptions {
   readonly maxVersion: TlsVersion;
   /** Accept short keys and old signature algorithms. */
   readonly allowsWeak: boolean;
-  /** What is offered: the usual key exchanges, all, or all and no secure renegotiation. */
-  readonly hello: 'usual' | 'whole' | 'legacy';
+  readonly hello: Hello;
+  readonly isLegacy: boolean;
 }
 
 /**
@@ -103,6 +101,7 @@ function makeContext({
   maxVersion,
   allowsWeak,
   hello,
+  isLegacy,
 }: ContextOptions): SecureContext {
   if (ca === null) trustMachineAuthorities();
   try {
@@ -113,9 +112,9 @@ function makeContext({
       minVersion: nodeVersion(minVersion),
       maxVersion: nodeVersion(maxVersion),
       // Node.js releases differ in the level that they are built with.
-      ciphers: `${DEFAULT_CIPHERS}:@SECLEVEL=${allowsWeak ? 0 : 1}`,
-      ...(hello === 'usual' && { ecdhCurve: USUAL_GROUPS }),
-      ...(hello === 'legacy' && { secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT }),
+      ciphers: `${OFFERS[hello].ciphers}:@SECLEVEL=${allowsWeak ? 0 : 1}`,
+      ecdhCurve: OFFERS[hello].groups,
+      ...(isLegacy && { secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT }),
     });
   } catch (error) {
     const reason = messageOf(error);

@@ -69,6 +69,8 @@ function find(source: ValueSource, run: Run, markup: Markup | null): Read | null
       return answer.tlsVersion;
     case 'tls.cipher':
       return answer.tlsCipher;
+    case 'tls.keyExchange':
+      return answer.keyExchange;
     case 'dns.answers':
       return joinAnswers(answer.dns?.answers ?? []);
     case 'dns.count':

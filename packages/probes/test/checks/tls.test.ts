@@ -201,7 +201,10 @@ describe('tls', () => {
     const target = await serving([identity], { ecdhCurve: 'P-521' });
     const attempt = await at(target.port, { ca });
     expect(attempt.failure).toBeNull();
-    expect(attempt.warnings).toEqual([]);
+    expect(attempt.warnings.map(({ detail }) => detail)).toEqual([
+      expect.stringContaining('secp521r1'),
+    ]);
+    expect((await at(target.port, { ca, plainHello: true })).warnings).toEqual([]);
   });
 
   it('keeps what was seen before the failure', async () => {

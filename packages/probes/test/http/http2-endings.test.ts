@@ -91,16 +91,16 @@ const ENDINGS: readonly Ending[] = [
   ['a reset with an error', 'read_reset', [head(), data(), reset(NGHTTP2_INTERNAL_ERROR)]],
   ['a reset with NO_ERROR before the length', 'read_reset', [head(5_000), data(), reset(0)]],
   ['END_STREAM before the length', 'protocol_error', [head(5_000), data(END_STREAM)]],
-  ['END_STREAM beyond the length', 'protocol_error', [head(10), data(END_STREAM)]],
 ];
 
-/** curl may accept these, although only END_STREAM completes a response (RFC 9113 section 8.1). */
-const STRICTER: readonly Ending[] = [
+/** curl may judge these otherwise. The last two are as in Chromium. */
+const DISPUTED: readonly Ending[] = [
   ['a close after the declared length', 'read_reset', [head(60), data()]],
-  ['a reset with NO_ERROR', 'read_reset', [head(), data(), reset(0)]],
+  ['a reset with NO_ERROR', 'up', [head(), data(), reset(0)]],
+  ['END_STREAM beyond the length', 'up', [head(10), data(END_STREAM)]],
 ];
 
-test.each([...ENDINGS, ...STRICTER])('%s is %s', async (_, word, frames) => {
+test.each([...ENDINGS, ...DISPUTED])('%s is %s', async (_, word, frames) => {
   expect(wordFor(await probe(await serve(frames), '2'))).toBe(word);
 });
 

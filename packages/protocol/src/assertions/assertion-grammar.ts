@@ -3,7 +3,7 @@
  *
  *     assertion  = "status" ( comparison integer | [ "not" ] "in" codes )
  *                | "latency" [ "." phase ] comparison duration
- *                | ( "body" | "text" | "url" | "tls.cipher" | "dns.answers" ) textual
+ *                | ( "body" | "text" | "url" | "tls.cipher" | "tls.keyExchange" | "dns.answers" ) textual
  *                | "header(" name ")" ( comparison number | textual | presence )
  *                | "json(" path ")" ( comparison literal | textual | presence )
  *                | "jsonSchema(" JSON object ")"
@@ -77,6 +77,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     value: tlsVersion(cursor),
   }),
   'tls.cipher': (cursor) => ({ subject: 'tls.cipher', ...textual(cursor) }),
+  'tls.keyExchange': (cursor) => ({ subject: 'tls.keyExchange', ...textual(cursor) }),
   'dns.answers': (cursor) => ({ subject: 'dns.answers', ...textual(cursor) }),
   'dns.count': (cursor) => numeric(cursor, 'dns.count'),
   'dns.rcode': (cursor) => ({

@@ -116,6 +116,8 @@ export const Assertion = Type.Union([
     value: Type.Enum([...TLS_VERSIONS]),
   }),
   text('tls.cipher'),
+  /** Of format 7. */
+  text('tls.keyExchange'),
   /**
    * One answer per line, sorted. `==` compares the whole set (separate several by commas);
    * `contains` and `matches` ask for one answer that is, or matches, the value.

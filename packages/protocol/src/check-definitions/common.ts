@@ -113,5 +113,7 @@ export const TlsSettings = Strict({
   maxVersion: Type.Optional(TlsVersion),
   /** False: a server without secure renegotiation (RFC 5746) is down. Browsers open it. */
   legacyRenegotiation: Type.Optional(Type.Literal(false)),
+  /** No post-quantum key exchange is offered, and every cipher is. Of format 7. */
+  plainHello: Type.Optional(Type.Literal(true)),
 });
 export type TlsSettings = Static<typeof TlsSettings>;

@@ -11,6 +11,7 @@ import { OfFormat5, Since5 } from '../evidence-formats.ts';
 const Method = Type.Enum(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']);
 /** `auto` offers both and takes what the server prefers; over plain HTTP it is 1.1. */
 const Version = Type.Enum(['1.1', '2', 'auto']);
+export type HttpVersion = Static<typeof Version>;
 const MaxRedirects = Type.Integer({ minimum: 0, maximum: 20 });
 const MaxBodyBytes = Type.Integer({ minimum: 0, maximum: 16_777_216 });
 
@@ -35,7 +36,10 @@ export const HttpSettings = Strict({
   headers: SentHeaders,
   body: Nullable(SentText),
   auth: Nullable(HttpAuth),
+  /** The default, `1.1`, is content with HTTP/1.1, and leaves the agent free to offer HTTP/2 as well. */
   version: Version,
+  /** HTTP/2 is not offered: `version: 1.1` was written. Of format 7. */
+  onlyHttp1: Type.Optional(Type.Literal(true)),
   followRedirects: Type.Boolean(),
   maxRedirects: MaxRedirects,
   /** Limit of the content, before and after decompression. */

@@ -35,6 +35,7 @@ export function completeHttp(
       body: input.body === undefined ? null : secrets.publish(input.body, 'http.body'),
       auth: completeAuth(input.auth ?? (credentials && { basic: credentials }), secrets),
       version: input.version ?? '1.1',
+      ...(input.version === '1.1' ? { onlyHttp1: true } : {}),
       followRedirects: input.followRedirects ?? true,
       maxRedirects: input.maxRedirects ?? null,
       maxBodyBytes: input.maxBodyBytes ?? 1_048_576,
@@ -85,8 +86,13 @@ function completeAuth(input: AuthInput | undefined, secrets: SecretCollector): H
 }
 
 /** Omits `captureBody`, which the input has under `evidence`. */
-export const writtenHttp = (http: RequestSettings): Fields =>
-  withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
+export const writtenHttp = ({ onlyHttp1, ...http }: RequestSettings): Fields =>
+  withoutNull({
+    ...http,
+    auth: writtenAuth(http.auth),
+    version: http.version === '1.1' && onlyHttp1 !== true ? null : http.version,
+    captureBody: null,
+  });
 
 function writtenAuth(auth: HttpAuth | null): Fields | null {
   if (auth === null) return null;

@@ -44,6 +44,7 @@ export const TlsInput = Strict({
   minVersion: Type.Optional(TlsVersionInput),
   maxVersion: Type.Optional(TlsVersionInput),
   legacyRenegotiation: Type.Optional(Type.Boolean()),
+  plainHello: Type.Optional(Type.Boolean()),
 });
 export type TlsInput = Static<typeof TlsInput>;
 
@@ -176,6 +177,7 @@ export function completeTls(
           },
     ...completeVersions(input, block),
     ...(input?.legacyRenegotiation === false ? { legacyRenegotiation: false } : {}),
+    ...(input?.plainHello === true ? { plainHello: true } : {}),
   };
 }
 

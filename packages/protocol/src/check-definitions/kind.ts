@@ -20,7 +20,12 @@ export const CONTENT_SUBJECTS: readonly Subject[] = [
   'size',
   'sha256',
 ];
-export const TLS_SUBJECTS: readonly Subject[] = ['cert.daysLeft', 'tls.version', 'tls.cipher'];
+export const TLS_SUBJECTS: readonly Subject[] = [
+  'cert.daysLeft',
+  'tls.version',
+  'tls.cipher',
+  'tls.keyExchange',
+];
 
 /** What a type gets from the shared fields to complete its definition. */
 export interface Completion {

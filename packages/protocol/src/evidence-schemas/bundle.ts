@@ -21,6 +21,9 @@ const BUNDLE_MEDIA_TYPE_V5 = 'application/vnd.trustmonitor.evidence.v5+json';
 /** With key rings as differences, or with longer lists than earlier formats allow. */
 const BUNDLE_MEDIA_TYPE_V6 = 'application/vnd.trustmonitor.evidence.v6+json';
 
+/** With a check for which `hasSettingSince7` holds. */
+const BUNDLE_MEDIA_TYPE_V7 = 'application/vnd.trustmonitor.evidence.v7+json';
+
 /** Indexed by format, from 1. */
 export const BUNDLE_MEDIA_TYPES = [
   BUNDLE_MEDIA_TYPE,
@@ -29,6 +32,7 @@ export const BUNDLE_MEDIA_TYPES = [
   BUNDLE_MEDIA_TYPE_V4,
   BUNDLE_MEDIA_TYPE_V5,
   BUNDLE_MEDIA_TYPE_V6,
+  BUNDLE_MEDIA_TYPE_V7,
 ] as const;
 
 /** A vote's result with its proof of membership in the batch that an agent signed. */

@@ -3,7 +3,7 @@ export * from './batch.ts';
 export * from './bundle.ts';
 export * from './continuity.ts';
 export * from './envelope.ts';
-export { hasFieldSince5 } from '../evidence-formats.ts';
+export { hasFieldSince5, hasSettingSince7 } from '../evidence-formats.ts';
 export * from './gate.ts';
 export * from './join.ts';
 export * from './keyring.ts';

@@ -27,7 +27,7 @@ const REPORT_MEDIA_TYPE_V5 = 'application/vnd.trustmonitor.report.v5+json';
 /** As format 6 of bundles. */
 const REPORT_MEDIA_TYPE_V6 = 'application/vnd.trustmonitor.report.v6+json';
 
-/** With unobserved time inside an incident, which earlier verifiers would demand as downtime. */
+/** With incidents of format 7, or unobserved time inside an incident, which earlier verifiers would demand as downtime. */
 const REPORT_MEDIA_TYPE_V7 = 'application/vnd.trustmonitor.report.v7+json';
 
 /** Indexed by format, from 1. */

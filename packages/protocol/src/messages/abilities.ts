@@ -1,4 +1,7 @@
 /** Which agents get jobs, and what only the newest of them can do. They announce that in `laterChecks` of their keepalives. */
+import type { Assertion } from '../assertions/assertion.ts';
+import { decodeCheck } from '../check-definitions/codec/index.ts';
+import { hasSettingSince7 } from '../evidence-formats.ts';
 import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
 
 /** The oldest that runs beside this one. Older agents get no jobs. */
@@ -54,9 +57,17 @@ const ASKED_FOR_BY_PREVIOUS = [
   'direct-short-jobs',
 ];
 
+/** The settings `onlyHttp1` and `plainHello`, and the subject `tls.keyExchange`. */
+const BROWSER_CLIENT = 'browser-client';
+
 /** Add what an agent of the previous release cannot do. */
-export const AGENT_ABILITIES: readonly string[] = [...ASKED_FOR_BY_PREVIOUS];
+export const AGENT_ABILITIES: readonly string[] = [...ASKED_FOR_BY_PREVIOUS, BROWSER_CLIENT];
 
 /** The abilities without which an agent would drop the check, or run it wrongly. */
-export const abilitiesFor = (check: CheckDefinition): readonly string[] =>
-  checkKindOf(check).abilitiesOf?.(check) ?? [];
+export const abilitiesFor = (
+  check: CheckDefinition,
+  warn: readonly Assertion[] = [],
+): readonly string[] => [
+  ...(checkKindOf(check).abilitiesOf?.(check) ?? []),
+  ...(hasSettingSince7([decodeCheck(check), warn]) ? [BROWSER_CLIENT] : []),
+];

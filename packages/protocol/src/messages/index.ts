@@ -4,6 +4,7 @@ export * from './beat.ts';
 export * from './capture.ts';
 export * from './diagnostics.ts';
 export * from './job.ts';
+export * from './key-exchange.ts';
 export * from './upgrade-request.ts';
 export * from './passed-ping.ts';
 export * from './receipt.ts';

@@ -1,3 +1,4 @@
+import { KEY_EXCHANGE_FINDING } from './key-exchange.ts';
 import { MACHINE_FINDING, type Finding, type Phases, type Result, type Step } from './result.ts';
 
 /** That of a ping is its mean round trip. Agents before 0.8.0 give how long `ping` ran as the total. */
@@ -15,8 +16,8 @@ export const mistimedFinding = (steps: readonly number[] | null): Finding => ({
 });
 
 /** Such a finding explains no failure. */
-export const isAboutAgent = ({ code }: Pick<Finding, 'code'>): boolean =>
-  code === MACHINE_FINDING || code === MISTIMED_FINDING;
+export const explainsNothing = ({ code }: Pick<Finding, 'code'>): boolean =>
+  code === MACHINE_FINDING || code === MISTIMED_FINDING || code === KEY_EXCHANGE_FINDING;
 
 type Timed = Pick<Result, 'phases' | 'response' | 'selfCheck'> & {
   readonly findings?: readonly Finding[];

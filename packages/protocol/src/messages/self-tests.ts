@@ -3,7 +3,7 @@ import { FAILURE_CLASSES, failureClassV1 } from '../votes/failure.ts';
 import type { Result } from './result.ts';
 
 /** A test that fails is a `Shortage` of this kind in keepalives. `uplink`: neither family gets out. */
-export const SELF_TESTS = ['resolver', 'ipv4', 'ipv6', 'uplink', 'proxy'] as const;
+export const SELF_TESTS = ['resolver', 'ipv4', 'ipv6', 'uplink', 'proxy', 'tls-hello'] as const;
 export type SelfTest = (typeof SELF_TESTS)[number];
 
 /**

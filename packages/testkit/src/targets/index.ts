@@ -21,3 +21,4 @@ export { freePort, isFree } from './free-port.ts';
 export { startStatusPage, STATUS_FEEDS } from './status-page.ts';
 export * as vendorFeeds from './vendor-feeds.ts';
 export { startNameServer, withResolver, type NameAnswer } from './name-server.ts';
+export { startHelloFilter, type HelloFilter } from './hello-filter.ts';

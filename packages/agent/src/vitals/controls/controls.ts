@@ -5,6 +5,7 @@
  *     one behind a proxy     the way through that proxy (`proxies.ts`)
  *     a silent local target  this machine, the private canaries, and the other machines of its network
  *     a failed lookup        the resolver (`resolver.ts`), and the uplink if the name is public
+ *     a refused TLS hello    the same hello at other servers (`hellos.ts`), which the probe asks for while it runs
  *
  * Keepalives name the parts that are failing.
  */
@@ -24,6 +25,7 @@ import { asLine } from '../../diagnostics/line.ts';
 import { isLocalAddress, isOwnAddress } from '../addresses.ts';
 import { Control, describeMisses, type Report } from './control.ts';
 import { askEndpoint, askOwnMachine, hasRoute, locate, type AskEndpoint } from './endpoints.ts';
+import { HelloControl } from './hellos.ts';
 import type { Memory } from './memory.ts';
 import { OwnNetwork } from './own-network.ts';
 import { Proxies, findProxy } from './proxies.ts';
@@ -82,6 +84,10 @@ const PARTS = {
   ipv4: ['ipv4', 'IPv4 does not work'],
   ipv6: ['ipv6', 'IPv6 does not work'],
   proxy: ['proxy', 'a proxy does not get through'],
+  hello: [
+    'tls-hello',
+    'only a small TLS hello gets through, so checks offer no post-quantum key share',
+  ],
   uplink: ['uplink', 'the internet cannot be reached'],
   site: ['uplink', 'the local network cannot be reached'],
   machine: ['uplink', 'the machine cannot open connections'],
@@ -97,6 +103,7 @@ const toFault = (part: keyof typeof PARTS, { state, detail }: Report): OwnFault 
 
 export class Controls {
   readonly resolver: ResolverControl;
+  readonly hellos: HelloControl;
   readonly #options: ControlsOptions;
   readonly #ways: Readonly<Record<Family | 'site' | 'neighbours', Way>>;
   readonly #proxies: Proxies;
@@ -124,6 +131,14 @@ export class Controls {
       neighbours: local('neighbours', []),
     };
     this.#proxies = new Proxies({ ...options, canaries: canaries ?? OUTSIDE_BY_NAME });
+    this.hellos = new HelloControl({
+      guard: options.guard,
+      canaries: {
+        internet: canaries ?? OUTSIDE,
+        local: canaries ?? [],
+        proxy: canaries ?? OUTSIDE_BY_NAME,
+      },
+    });
     const names = (canaries ?? [])
       .map((one) => locate(one).host)
       .filter((host) => isIP(host) === 0);
@@ -210,6 +225,7 @@ export class Controls {
       control.retest();
     this.#machine.retest();
     this.resolver.retest();
+    this.hellos.retest();
     return this.#listFaults();
   }
 
@@ -313,6 +329,7 @@ export class Controls {
       [hasIpv6 ? 'ipv4' : 'uplink', ipv4.control.fault],
       ['ipv6', ipv6.control.fault],
       ['resolver', this.resolver.fault],
+      ['hello', this.hellos.fault],
       [
         'proxy',
         this.#proxies.ways

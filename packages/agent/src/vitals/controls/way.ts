@@ -55,10 +55,15 @@ export class Way {
   noteUp(beganAt: number, address: string, findPort: () => number | null): void {
     this.#noteWorks();
     this.control.noteAnswer(beganAt);
-    this.#servers.noteAnswer(address, findPort);
+    this.noteServer(address, findPort);
     const undecided = [...this.#undecided];
     this.#undecided.clear();
     for (const canary of undecided) void this.#askCanary(canary, true);
+  }
+
+  /** A server that can be asked, without a sign that the way works. */
+  noteServer(address: string, findPort: () => number | null): void {
+    this.#servers.noteAnswer(address, findPort);
   }
 
   async judge({ beganAt, addresses, symptom }: FailedProbe): Promise<Report> {

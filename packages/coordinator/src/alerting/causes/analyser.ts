@@ -9,7 +9,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import {
-  isAboutAgent,
+  explainsNothing,
   isValuesResult,
   SERVICE_LABEL,
   type Result,
@@ -56,7 +56,7 @@ interface Due {
 }
 
 const hasFindings = (result: Result): boolean =>
-  result.v !== 1 && (result.findings ?? []).some((finding) => !isAboutAgent(finding));
+  result.v !== 1 && (result.findings ?? []).some((finding) => !explainsNothing(finding));
 
 export class CauseAnalyser extends BackgroundJob<Deps> {
   protected readonly plan = {

@@ -13,7 +13,7 @@ import {
   VALUE_FINDING,
   SERVICE_LABEL,
   failureSeen,
-  isAboutAgent,
+  explainsNothing,
   lastOriginOf,
   takesPings,
   uuid7Time,
@@ -163,7 +163,7 @@ function findingsIn(results: readonly Result[]): RegionFinding[] {
   for (const result of results) {
     const { findings = [] } = result.v === 1 ? {} : result;
     for (const finding of findings) {
-      if (isAboutAgent(finding) || EXPLAIN_NOTHING.has(finding.code)) continue;
+      if (explainsNothing(finding) || EXPLAIN_NOTHING.has(finding.code)) continue;
       found.set(JSON.stringify([result.region, finding]), { region: result.region, ...finding });
     }
   }

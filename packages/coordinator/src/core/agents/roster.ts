@@ -273,7 +273,7 @@ export class AgentRoster {
    */
   unaware(monitor: Monitor): ReadonlySet<string> {
     if (!this.#hasOlderAgent()) return NONE;
-    const abilities = abilitiesFor(monitor.check);
+    const abilities = abilitiesFor(monitor.check, monitor.warn);
     const regions = new Set<string>();
     for (const [agent, { region }] of this.#statuses) {
       if (!this.isAlive(agent)) continue;

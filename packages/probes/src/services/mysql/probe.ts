@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream';
 import type mysql from 'mysql2';
 import { messageOf, ProbeFailure } from '../../failure.ts';
-import { RefusedCertificate } from '../../net/connect.ts';
+import { RefusedCertificate } from '../../net/verify-peer.ts';
 import { askAside } from '../health.ts';
 import { probeBy, refusal, withClient, type Value, type Visit } from '../frame.ts';
 import {

@@ -18,7 +18,7 @@ export async function askChromium(
   if (path === null) return null;
   const browser = await startChromium(path);
   try {
-    const page = await browser.newPage();
+    const page = await browser.newPage({ ignoreHTTPSErrors: true });
     await page.goto(urls[0]!);
     return await page.evaluate(readAll, urls);
   } finally {
@@ -37,5 +37,8 @@ async function readAll(urls: readonly string[]): Promise<(BrowserAnswer | null)[
       return null;
     }
   };
-  return Promise.all(urls.map(read));
+  // One at a time: over HTTP/2, one response may end the connection of all.
+  const answers: (BrowserAnswer | null)[] = [];
+  for (const url of urls) answers.push(await read(url));
+  return answers;
 }

@@ -59,6 +59,11 @@ export const DISAGREEMENTS: readonly Disagreement[] = [
     oddities: ['gzip as a transfer encoding'],
     why: 'it shows the compressed bytes; curl and RFC 9112 section 6.1 have the content',
   },
+  {
+    client: 'chromium',
+    oddities: ['over HTTP/2', 'more length than content'],
+    why: 'it shows the part that came, which it refuses over HTTP/1.1; RFC 9113 section 8.1.1 calls it malformed',
+  },
   ...(['curl', 'chromium'] as const).map((client) => ({
     client,
     oddities: ['gzip in several members'],

@@ -33,7 +33,7 @@ type Entry = readonly [name: string, value: string | SecretRef];
 
 const PIECE_CHARS = 4_000;
 const PIECE = new RegExp(`.{1,${PIECE_CHARS}}`, 'gsu');
-const SWITCH = /-(?:tls-verify|tls-legacyRenegotiation|retained)$/;
+const SWITCH = /-(?:tls-verify|tls-legacyRenegotiation|tls-plainHello|retained)$/;
 /** Marks what 0.7.0 would refuse. That release skips names with an underscore, so it can still read the check. */
 const LATER = 'later_';
 

@@ -53,7 +53,7 @@ export function shortageNotices(
       ...own.filter((notice) => isUnjudged(notice) || lasting.some((key) => isSame(key, notice))),
       ...shortages.map(({ kind, detail }) => ({
         ...keyOf(name, kind),
-        detail: `On the ${name}, ${detail}${isSelfTest(kind) ? '. It abstains on the failures that this explains' : ''}`,
+        detail: `On the ${name}, ${detail}${isSelfTest(kind) && kind !== 'tls-hello' ? '. It abstains on the failures that this explains' : ''}`,
         blinds: false,
         // Memory and descriptors come and go with load.
         isConfirmed: kind === 'disk',

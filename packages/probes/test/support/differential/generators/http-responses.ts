@@ -9,12 +9,12 @@ import { type Comparison, type Generator, Random } from '../generator.ts';
 import { bytesOf, type Draft, draftOf, ODDITIES } from './odd-responses.ts';
 
 const NAMES = ODDITIES.map((group) => Object.keys(group));
-const ALL_NAMES = NAMES.flat();
+export const ALL_NAMES = NAMES.flat();
 /** The probability of each kind of oddity, after each has been tried alone. */
 const ODDS = 0.3;
 const MAX_IN_BROWSER = 300;
 const MAX_PIECES = 400;
-const DOWN = { status: 'down' };
+export const DOWN = { status: 'down' };
 
 export const httpResponses: Generator = {
   name: 'HTTP responses',
@@ -59,7 +59,7 @@ interface Behaviour {
 }
 
 /** One for each oddity alone, and then of several at once. */
-function behavioursOf(random: Random, count: number): Behaviour[] {
+export function behavioursOf(random: Random, count: number): Behaviour[] {
   return Array.from({ length: count }, (_, i) => {
     const alone = ALL_NAMES[i];
     const oddities =
@@ -87,7 +87,7 @@ function serve(socket: Socket, behaviours: readonly Behaviour[]): void {
   });
 }
 
-function seen(status: number, content: Buffer): object {
+export function seen(status: number, content: Buffer): object {
   return { status, sha256: createHash('sha256').update(content).digest('hex') };
 }
 
