@@ -195,7 +195,7 @@ module.exports = {
     skipAnalysisNotInRules: true,
     enhancedResolveOptions: {
       exportsFields: ['exports'],
-      conditionNames: ['@trustmonitor/source', 'types', 'import', 'node', 'default'],
+      conditionNames: ['types', 'import', 'node', 'default'],
       extensions: ['.ts', '.tsx', '.js', '.mjs', '.cjs', '.json', '.d.ts'],
     },
   },

@@ -1,37 +1,15 @@
-import { execFileSync } from 'node:child_process';
-import { join, resolve } from 'node:path';
-import { defineConfig, type Plugin } from 'vitest/config';
+import { defineConfig } from 'vitest/config';
 import type { ProjectConfig } from 'vitest/node';
+import { COMPILE_CACHE } from './scripts/steps.mjs';
 import { listTestFiles, startsServer } from './scripts/tests/files.ts';
 import { WORKERS } from './scripts/tests/scheduling.ts';
 import { isLongRun } from './test/support/long-run.ts';
 
-const SOURCE = /^(.*\/packages\/(?!console\/)[^/]+)\/src\/(.+)\.ts$/;
-const BUILT = /\/packages\/[^/]+\/dist\//;
+// Node.js loads the sources itself, and keeps them compiled for every worker: vitest would transform them again in each.
+// The console's have JSX.
+const server = { deps: { external: [/\/packages\/(?!console\/)[^/]+\/src\//] } };
+process.env['NODE_COMPILE_CACHE'] ??= COMPILE_CACHE;
 
-// Tests load transpiled modules, which are made once for all workers: vitest would transform the sources again in each.
-execFileSync(process.execPath, [join(import.meta.dirname, 'scripts/build/transpile.mjs')], {
-  stdio: 'inherit',
-});
-
-/** An import of `../src/x.ts` leads to what was built of it. */
-const builtSources: Plugin = {
-  name: 'built-sources',
-  enforce: 'pre',
-  resolveId(id, importer) {
-    if (!id.startsWith('.') || importer === undefined) return null;
-    const source = SOURCE.exec(resolve(importer, '..', id));
-    return source && { id: `${source[1]}/dist/${source[2]}.js`, external: true };
-  },
-};
-
-const conditions = ['node'];
-const built = {
-  plugins: [builtSources],
-  resolve: { conditions },
-  ssr: { resolve: { conditions } },
-};
-const server = { deps: { external: [BUILT] } };
 // Tests wait for conditions, so limits are far above what anything takes: a starved machine fails none.
 const patience = {
   testTimeout: isLongRun ? 1_800_000 : 1_200_000,
@@ -72,19 +50,17 @@ const INTEGRATION = [
 ];
 
 const project = (name: string, own: ProjectConfig) => ({
-  ...built,
   // It would otherwise inherit the global set-up, and start a PostgreSQL of its own.
   extends: false,
   test: { name, server, ...patience, ...shared, ...own },
 });
 
 export default defineConfig({
-  ...built,
   test: {
     // One PostgreSQL for the whole run.
     globalSetup: ['packages/testkit/src/servers/global-setup.ts'],
     server,
-    // Of what runs in the tests' own processes. Source maps lead from the built files to their sources.
+    // Of what runs in the tests' own processes.
     coverage: {
       exclude: ['**/test/**', 'packages/testkit/**', 'scripts/**', 'bench/**', '.cache/**'],
       reporter: ['lcov', 'text-summary', ['text-summary', { file: 'summary.txt' }]],

@@ -14,7 +14,7 @@ FROM nats:2.15.4-alpine3.25 AS broker
 FROM --platform=$BUILDPLATFORM node:${NODE} AS build
 WORKDIR /src
 COPY . .
-RUN npm ci --ignore-scripts && node scripts/build/program.mjs \
+RUN npm ci --ignore-scripts && node scripts/build/program.ts \
  && npm sbom --sbom-format cyclonedx --omit dev --omit optional > dist/program/trustmonitor.cdx.json \
  && cp LICENSE deploy/image/healthcheck.mjs dist/program && chmod -R a+rX dist/program \
  && mv dist/program /opt/trustmonitor && rm -rf node_modules /root/.npm

@@ -24,7 +24,7 @@ const BENCHMARKS = {
   limits: inVitest('limits'),
   paging: inVitest('paging', 'paging/paging'),
   restore: ['bench/storage/restore.mjs'],
-  sim: ['--conditions=@trustmonitor/source', 'test/sim/main.ts'],
+  sim: ['test/sim/main.ts'],
 };
 
 await runMain(() => {

@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** The native compiler. The `typescript` package is for tools that need the compiler API. */
-export const COMPILER = join(ROOT, 'node_modules/typescript-native/bin/tsc');
+/** For `NODE_COMPILE_CACHE`: Node.js keeps each source there without its types, and compiled. */
+export const COMPILE_CACHE = join(ROOT, 'node_modules/.cache/node');
 
 export const IS_CI = !['', '0', 'false'].includes(process.env.CI ?? '');
 
@@ -36,12 +36,6 @@ export function runQuietly(command, args, env = process.env) {
     child.once('error', (error) => resolve({ ok: false, output: `${output}${error.message}\n` }));
     child.once('close', (code, signal) => resolve({ ok: code === 0, output, signal }));
   });
-}
-
-/** Runs a script, and throws its output if it fails. */
-export async function runOrFail(...args) {
-  const { ok, output } = await runQuietly(process.execPath, args);
-  if (!ok) throw new StepFailed(output.trim() || `${args[0]} was killed. Is there enough memory?`);
 }
 
 /** Uses the npm that started this script, or else the one on PATH. */

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { buildProgram, PROGRAM } from '../../scripts/build/program.mjs';
+import { buildProgram, PROGRAM } from '../../scripts/build/program.ts';
 import { run, withInstalledAgents } from './installed.mjs';
 
 const IDLE_MS = 100_000;

@@ -4,7 +4,7 @@ import {
   estimateOfHour,
   observeRound,
   withHourly,
-} from '../../packages/alerting/dist/index.js';
+} from '../../packages/alerting/src/index.ts';
 
 export const DEFAULTS = { z: 3, times: 5, rounds: 3 };
 const HOUR_MS = 3_600_000;

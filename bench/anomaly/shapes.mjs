@@ -1,7 +1,7 @@
 // False alarms and detection of shape anomalies in synthetic responses, compared with alerting on every
 // change of the body hash.
 import { performance } from 'node:perf_hooks';
-import { UNKNOWN_SHAPE, observeForms } from '../../packages/alerting/dist/index.js';
+import { UNKNOWN_SHAPE, observeForms } from '../../packages/alerting/src/index.ts';
 import { seen, table } from './report.mjs';
 import {
   DAY_MS,

@@ -1,13 +1,13 @@
 // Signed checks in the packed forms of old history, and the report of one of their monitors.
-import { appendToLog } from '../../packages/coordinator/dist/core/signing/log.js';
-import { packNextTile } from '../../packages/coordinator/dist/history/rollups/pack-log.js';
-import { insertBatches } from '../../packages/coordinator/dist/platform/store/batches.js';
-import { selectLogTree } from '../../packages/coordinator/dist/platform/store/log.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
-import { packHour } from '../../packages/coordinator/dist/platform/store/rounds/block.js';
-import { upsertBlocks } from '../../packages/coordinator/dist/platform/store/rounds/blocks-table.js';
-import * as evidence from '../../packages/evidence/dist/index.js';
-import { nodeVerifier } from '../../packages/evidence/dist/node/index.js';
+import { appendToLog } from '../../packages/coordinator/src/core/signing/log.ts';
+import { packNextTile } from '../../packages/coordinator/src/history/rollups/pack-log.ts';
+import { insertBatches } from '../../packages/coordinator/src/platform/store/batches.ts';
+import { selectLogTree } from '../../packages/coordinator/src/platform/store/log.ts';
+import { ensurePartitionsBetween } from '../../packages/coordinator/src/platform/store/partitions.ts';
+import { packHour } from '../../packages/coordinator/src/platform/store/rounds/block.ts';
+import { upsertBlocks } from '../../packages/coordinator/src/platform/store/rounds/blocks-table.ts';
+import * as evidence from '../../packages/evidence/src/index.ts';
+import { nodeVerifier } from '../../packages/evidence/src/node/index.ts';
 import {
   DAY_MS,
   formatTimestamp,
@@ -15,7 +15,7 @@ import {
   STATEMENT_TYPE,
   subjectNameOf,
   UPTIME_PREDICATE_TYPE,
-} from '../../packages/protocol/dist/index.js';
+} from '../../packages/protocol/src/index.ts';
 import { check, targetOf } from '../storage/checks.mjs';
 
 const INTERVAL_MS = 30_000;

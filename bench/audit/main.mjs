@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { pathsOf } from '../../packages/cli-base/dist/data-folder/paths.js';
+import { pathsOf } from '../../packages/cli-base/src/data-folder/paths.ts';
 import { runCoordinator } from '../storage/coordinator.mjs';
 import {
   DAY_MS,
@@ -17,7 +17,7 @@ import { printTable } from '../storage/table.mjs';
 import { writeHistory } from './history.mjs';
 import { PastNetwork } from './network.mjs';
 
-const CLI = join(import.meta.dirname, '../../packages/cli/dist/main.js');
+const CLI = join(import.meta.dirname, '../../packages/cli/src/main.ts');
 const PRINT_USAGE = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`;
 
 const { values } = parseArgs({

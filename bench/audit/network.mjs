@@ -1,23 +1,23 @@
 // The keys and the witnessed log of a network that began in the past.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createNkeySeed } from '../../packages/bus/dist/index.js';
-import { appendToLog, loggableRing } from '../../packages/coordinator/dist/core/signing/log.js';
-import { proofOf } from '../../packages/coordinator/dist/history/evidence/evidence.js';
+import { createNkeySeed } from '../../packages/bus/src/index.ts';
+import { appendToLog, loggableRing } from '../../packages/coordinator/src/core/signing/log.ts';
+import { proofOf } from '../../packages/coordinator/src/history/evidence/evidence.ts';
 import {
   insertCheckpoint,
   updateCosigned,
-} from '../../packages/coordinator/dist/platform/store/checkpoints.js';
-import { selectLogTree } from '../../packages/coordinator/dist/platform/store/log.js';
-import * as evidence from '../../packages/evidence/dist/index.js';
-import { loadOrCreateSigner, nodeVerifier } from '../../packages/evidence/dist/node/index.js';
+} from '../../packages/coordinator/src/platform/store/checkpoints.ts';
+import { selectLogTree } from '../../packages/coordinator/src/platform/store/log.ts';
+import * as evidence from '../../packages/evidence/src/index.ts';
+import { loadOrCreateSigner, nodeVerifier } from '../../packages/evidence/src/node/index.ts';
 import {
   DAY_MS,
   formatTimestamp,
   KEYRING_TYPE,
   logOrigin,
   witnessName,
-} from '../../packages/protocol/dist/index.js';
+} from '../../packages/protocol/src/index.ts';
 import { REGIONS } from '../storage/checks.mjs';
 
 const ORIGIN = `${logOrigin('bench')}/1`;

@@ -1,7 +1,7 @@
 // `engine.mjs ENGINE URL COUNT` runs that many checks, one after the other.
 import { tmpdir } from 'node:os';
-import { Browsers, createGuard, findBrowser, runCheck } from '../../packages/probes/dist/index.js';
-import { completeMonitor } from '../../packages/protocol/dist/index.js';
+import { Browsers, createGuard, findBrowser, runCheck } from '../../packages/probes/src/index.ts';
+import { completeMonitor } from '../../packages/protocol/src/index.ts';
 
 const [engine, url, count] = process.argv.slice(2);
 

@@ -18,18 +18,18 @@ import {
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { startPostgres } from '@trustmonitor/servers';
-import { appendToLog } from '../../packages/coordinator/dist/core/signing/log.js';
+import { appendToLog } from '../../packages/coordinator/src/core/signing/log.ts';
 import {
   consistencyPath,
   inclusionPaths,
   tlogProofOf,
-} from '../../packages/coordinator/dist/history/evidence/log/proofs.js';
-import { openDatabase } from '../../packages/coordinator/dist/platform/store/database.js';
+} from '../../packages/coordinator/src/history/evidence/log/proofs.ts';
+import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import {
   insertCheckpoint,
   updateCosigned,
-} from '../../packages/coordinator/dist/platform/store/checkpoints.js';
-import { migrate } from '../../packages/coordinator/dist/platform/store/migrate.js';
+} from '../../packages/coordinator/src/platform/store/checkpoints.ts';
+import { migrate } from '../../packages/coordinator/src/platform/store/migrate.ts';
 import { printTable, quantile, time, timeEach, timeOnce } from './measure.mjs';
 
 const { sha256 } = nodeVerifier;

@@ -13,7 +13,7 @@
 // every statement seems slow, and slow statements open more connections. `month` makes `--rounds` probes. For
 // `commands`, unset NODE_EXTRA_CA_CERTS, which slows every start of Node.js and flatters the ratio.
 import { parseArgs } from 'node:util';
-import { buildProgram, PROGRAM } from '../../scripts/build/program.mjs';
+import { buildProgram, PROGRAM } from '../../scripts/build/program.ts';
 import { FLEETS } from '../fleets.mjs';
 import { measureCommands } from './commands.mjs';
 import { round } from './figures.mjs';

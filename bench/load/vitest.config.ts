@@ -1,10 +1,6 @@
 import { defineConfig } from 'vitest/config';
 
-const resolve = { conditions: ['@trustmonitor/source', 'node'] };
-
 export default defineConfig({
-  resolve,
-  ssr: { resolve },
   test: {
     root: '.',
     include: ['bench/load/load.ts'],

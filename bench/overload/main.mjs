@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildProgram, PROGRAM } from '../../scripts/build/program.mjs';
+import { buildProgram, PROGRAM } from '../../scripts/build/program.ts';
 import { round } from '../footprint/figures.mjs';
 import { commandOf, inScratch } from '../footprint/stack.mjs';
 import { measureAlertPage, measureEdit } from './costs.mjs';

@@ -1,4 +1,5 @@
 // Probes with the code of one built checkout, and reports the CPU time of each burst: `engine.mjs CHECKOUT`.
+import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { pathToFileURL } from 'node:url';
@@ -6,7 +7,11 @@ import { pathToFileURL } from 'node:url';
 const AT_ONCE = 5;
 
 const load = (name) =>
-  import(pathToFileURL(resolve(process.argv[2], 'packages', name, 'dist/index.js')));
+  import(
+    pathToFileURL(
+      createRequire(resolve(process.argv[2], 'package.json')).resolve(`@trustmonitor/${name}`),
+    )
+  );
 const { createGuard, runCheck } = await load('probes');
 const { completeMonitor } = await load('protocol');
 const guard = createGuard({ allow: ['127.0.0.0/8'] });

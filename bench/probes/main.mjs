@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import os from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { lightly } from '../../packages/supervisor/dist/stack/memory.js';
+import { lightly } from '../../packages/supervisor/src/stack/memory.ts';
 import { DOMAIN } from '../fleets.mjs';
 
 const { values: options } = parseArgs({

@@ -6,13 +6,13 @@
 import { performance } from 'node:perf_hooks';
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { makeUuid7, shardOf } from '../../packages/protocol/dist/index.js';
-import { initialState, step } from '../../packages/quorum/dist/index.js';
-import { advanceMonitor } from '../../packages/coordinator/dist/core/rounds/advance-monitor.js';
-import { Decisions } from '../../packages/coordinator/dist/core/rounds/decisions.js';
-import { nextTick } from '../../packages/coordinator/dist/core/rounds/schedule.js';
-import { buildEngineConfig } from '../../packages/coordinator/dist/core/rounds/engine-config.js';
-import { Scheduler } from '../../packages/coordinator/dist/core/rounds/scheduler.js';
+import { makeUuid7, shardOf } from '../../packages/protocol/src/index.ts';
+import { initialState, step } from '../../packages/quorum/src/index.ts';
+import { advanceMonitor } from '../../packages/coordinator/src/core/rounds/advance-monitor.ts';
+import { Decisions } from '../../packages/coordinator/src/core/rounds/decisions.ts';
+import { nextTick } from '../../packages/coordinator/src/core/rounds/schedule.ts';
+import { buildEngineConfig } from '../../packages/coordinator/src/core/rounds/engine-config.ts';
+import { Scheduler } from '../../packages/coordinator/src/core/rounds/scheduler.ts';
 
 const { values: options } = parseArgs({
   options: {

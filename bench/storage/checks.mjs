@@ -1,6 +1,6 @@
 // Steady HTTPS checks, as agents report them and the coordinator closes their rounds.
 import { randomBytes } from 'node:crypto';
-import { makeUuid7 } from '../../packages/protocol/dist/index.js';
+import { makeUuid7 } from '../../packages/protocol/src/index.ts';
 import { DAY_MS } from './database.mjs';
 
 export const REGIONS = ['ap', 'eu', 'us'];

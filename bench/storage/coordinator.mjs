@@ -6,9 +6,9 @@ import { Agent, request } from 'node:http';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { publicNkey } from '../../packages/bus/dist/index.js';
-import { pathsOf } from '../../packages/cli-base/dist/data-folder/paths.js';
-import { findNatsServer, startNatsServer } from '../../packages/servers/dist/index.js';
+import { publicNkey } from '../../packages/bus/src/index.ts';
+import { pathsOf } from '../../packages/cli-base/src/data-folder/paths.ts';
+import { findNatsServer, startNatsServer } from '../../packages/servers/src/index.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const log = () => {};
@@ -18,7 +18,7 @@ export async function withCoordinator(folder, databaseUrl, work) {
   const init = 'keys init --network bench --no-passphrase --region ap=a eu=b us=c --data'.split(
     ' ',
   );
-  execFileSync(process.execPath, [join(ROOT, 'packages/cli/dist/main.js'), ...init, paths.root], {
+  execFileSync(process.execPath, [join(ROOT, 'packages/cli/src/main.ts'), ...init, paths.root], {
     stdio: 'pipe',
   });
   return runCoordinator(paths, databaseUrl, work);
@@ -27,7 +27,7 @@ export async function withCoordinator(folder, databaseUrl, work) {
 /** With the keys that are in `paths`. */
 export async function runCoordinator(paths, databaseUrl, work, settings = {}) {
   const nats = await startBroker(paths);
-  const child = spawn(process.execPath, [join(ROOT, 'packages/coordinator/dist/main.js')], {
+  const child = spawn(process.execPath, [join(ROOT, 'packages/coordinator/src/main.ts')], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: {
       ...settings,

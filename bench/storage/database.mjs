@@ -4,9 +4,9 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { openDatabase } from '../../packages/coordinator/dist/platform/store/database.js';
-import { migrate } from '../../packages/coordinator/dist/platform/store/migrate.js';
-import { startPostgres } from '../../packages/servers/dist/index.js';
+import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
+import { migrate } from '../../packages/coordinator/src/platform/store/migrate.ts';
+import { startPostgres } from '../../packages/servers/src/index.ts';
 
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;

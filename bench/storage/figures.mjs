@@ -1,8 +1,8 @@
 // The overview and a status page of 1,000 monitors over 90 days, by how often their state changes.
 import { join } from 'node:path';
-import { insertRevisions } from '../../packages/coordinator/dist/platform/store/revisions.js';
-import { loadSite } from '../../packages/coordinator/dist/publishing/status-pages/load.js';
-import { completeMonitor } from '../../packages/protocol/dist/index.js';
+import { insertRevisions } from '../../packages/coordinator/src/platform/store/revisions.ts';
+import { loadSite } from '../../packages/coordinator/src/publishing/status-pages/load.ts';
+import { completeMonitor } from '../../packages/protocol/src/index.ts';
 import { cpuMs } from '../reference/programs.mjs';
 import { withCoordinator } from './coordinator.mjs';
 import { DAY_MS, serverCpuMs, withDatabase } from './database.mjs';

@@ -2,11 +2,11 @@
 import {
   applyRetention,
   archiveLog,
-} from '../../packages/coordinator/dist/history/retention/drop-expired.js';
-import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
-import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
-import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
-import { ensurePartitions } from '../../packages/coordinator/dist/platform/store/partitions.js';
+} from '../../packages/coordinator/src/history/retention/drop-expired.ts';
+import { packRollups } from '../../packages/coordinator/src/history/rollups/pack-rollups.ts';
+import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rounds.ts';
+import { rollUp } from '../../packages/coordinator/src/history/rollups/roll-up.ts';
+import { ensurePartitions } from '../../packages/coordinator/src/platform/store/partitions.ts';
 import {
   DAY_MS,
   HOUR_MS,

@@ -1,9 +1,9 @@
 // What a leaf of the log takes once its batch has expired. Random bytes stand for signatures: neither compress.
 import { randomBytes } from 'node:crypto';
-import { TILE_WIDTH, digestOf } from '../../packages/evidence/dist/index.js';
-import { appendToLog } from '../../packages/coordinator/dist/core/signing/log.js';
-import { archiveLog } from '../../packages/coordinator/dist/history/retention/drop-expired.js';
-import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
+import { TILE_WIDTH, digestOf } from '../../packages/evidence/src/index.ts';
+import { appendToLog } from '../../packages/coordinator/src/core/signing/log.ts';
+import { archiveLog } from '../../packages/coordinator/src/history/retention/drop-expired.ts';
+import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rounds.ts';
 import { REGIONS, some } from './checks.mjs';
 import { sizesOf, total, withDatabase } from './database.mjs';
 import { printTable } from './table.mjs';

@@ -1,9 +1,9 @@
 // GET of a monitor's past from a coordinator.
-import { convertMinutes } from '../../packages/coordinator/dist/history/rollups/convert-minutes.js';
-import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
-import { insertRevisions } from '../../packages/coordinator/dist/platform/store/revisions.js';
-import { completeMonitor } from '../../packages/protocol/dist/index.js';
+import { convertMinutes } from '../../packages/coordinator/src/history/rollups/convert-minutes.ts';
+import { packRollups } from '../../packages/coordinator/src/history/rollups/pack-rollups.ts';
+import { ensurePartitionsBetween } from '../../packages/coordinator/src/platform/store/partitions.ts';
+import { insertRevisions } from '../../packages/coordinator/src/platform/store/revisions.ts';
+import { completeMonitor } from '../../packages/protocol/src/index.ts';
 import { cpuMs } from '../reference/programs.mjs';
 import { REGIONS } from './checks.mjs';
 import { withCoordinator } from './coordinator.mjs';

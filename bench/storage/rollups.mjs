@@ -1,7 +1,7 @@
 // What rollups take on disk, as rows and packed.
-import { convertMinutes } from '../../packages/coordinator/dist/history/rollups/convert-minutes.js';
-import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
+import { convertMinutes } from '../../packages/coordinator/src/history/rollups/convert-minutes.ts';
+import { packRollups } from '../../packages/coordinator/src/history/rollups/pack-rollups.ts';
+import { ensurePartitionsBetween } from '../../packages/coordinator/src/platform/store/partitions.ts';
 import { REGIONS } from './checks.mjs';
 import { DAY_MS, sizesOf, total, withDatabase } from './database.mjs';
 import { MONITORS } from './sample.mjs';

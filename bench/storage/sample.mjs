@@ -11,17 +11,17 @@ import {
   sealBatch,
   signCheckpoint,
   signerFromSeed,
-} from '../../packages/evidence/dist/index.js';
-import { nodeVerifier } from '../../packages/evidence/dist/node/index.js';
-import { appendToLog } from '../../packages/coordinator/dist/core/signing/log.js';
-import { QUIET_HEAD_EVERY_MS } from '../../packages/coordinator/dist/history/evidence/log/pace.js';
+} from '../../packages/evidence/src/index.ts';
+import { nodeVerifier } from '../../packages/evidence/src/node/index.ts';
+import { appendToLog } from '../../packages/coordinator/src/core/signing/log.ts';
+import { QUIET_HEAD_EVERY_MS } from '../../packages/coordinator/src/history/evidence/log/pace.ts';
 import {
   insertCheckpoint,
   updateCosigned,
-} from '../../packages/coordinator/dist/platform/store/checkpoints.js';
-import { selectLogTree } from '../../packages/coordinator/dist/platform/store/log.js';
-import { insertBatches } from '../../packages/coordinator/dist/platform/store/batches.js';
-import { appendToJournal } from '../../packages/coordinator/dist/platform/store/rounds/index.js';
+} from '../../packages/coordinator/src/platform/store/checkpoints.ts';
+import { selectLogTree } from '../../packages/coordinator/src/platform/store/log.ts';
+import { insertBatches } from '../../packages/coordinator/src/platform/store/batches.ts';
+import { appendToJournal } from '../../packages/coordinator/src/platform/store/rounds/index.ts';
 import { REGIONS, check, some, targetOf } from './checks.mjs';
 import { DAY_MS } from './database.mjs';
 

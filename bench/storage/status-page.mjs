@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { sumTimelines } from '../../packages/coordinator/dist/history/timeline/totals.js';
+import { sumTimelines } from '../../packages/coordinator/src/history/timeline/totals.ts';
 import { withDatabase } from './database.mjs';
 import { PAGE, fillTimelines, measureCpu, writeMonitors } from './figures.mjs';
 import { printTable } from './table.mjs';
@@ -12,7 +12,7 @@ const DAYS = 365;
 /** An outage of a minute each month, and one each day. */
 const CHANGES_A_DAY = [2 / 30, 2];
 const REQUESTS = 5;
-const LOAD = 'packages/coordinator/dist/publishing/status-pages/load.js';
+const LOAD = 'packages/coordinator/src/publishing/status-pages/load.ts';
 
 /** `beside` is a built checkout of another release, which reads the same database. */
 export async function measureStatusPage(server, beside) {

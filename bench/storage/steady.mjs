@@ -1,7 +1,7 @@
 // What a steady round takes on disk: while it is new, and once it is packed.
-import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
-import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
+import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rounds.ts';
+import { rollUp } from '../../packages/coordinator/src/history/rollups/roll-up.ts';
+import { ensurePartitionsBetween } from '../../packages/coordinator/src/platform/store/partitions.ts';
 import { DAY_MS, HOUR_MS, RETENTION, sizesOf, total, withDatabase } from './database.mjs';
 import { Sample } from './sample.mjs';
 import { printTable } from './table.mjs';

@@ -1,8 +1,8 @@
 // What storing, rolling up and packing add to the write-ahead log.
-import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
-import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
-import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
+import { packRollups } from '../../packages/coordinator/src/history/rollups/pack-rollups.ts';
+import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rounds.ts';
+import { rollUp } from '../../packages/coordinator/src/history/rollups/roll-up.ts';
+import { ensurePartitionsBetween } from '../../packages/coordinator/src/platform/store/partitions.ts';
 import { DAY_MS, HOUR_MS, RETENTION, valueOf, withDatabase, withServer } from './database.mjs';
 import { Sample } from './sample.mjs';
 import { printTable } from './table.mjs';

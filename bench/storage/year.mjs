@@ -2,7 +2,7 @@
 import {
   HOURS_IN_ROWS_MS,
   ROLLUP_PARTITIONS,
-} from '../../packages/coordinator/dist/platform/store/rollups/index.js';
+} from '../../packages/coordinator/src/platform/store/rollups/index.ts';
 import { DAY_MS, RETENTION, total, withServer } from './database.mjs';
 import { measurePermanent } from './permanent.mjs';
 import { measureRollups } from './rollups.mjs';

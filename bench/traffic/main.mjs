@@ -10,10 +10,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
-import { FloodWatch } from '../../packages/agent/dist/traffic/floods/flood-watch.js';
-import { LogReader } from '../../packages/agent/dist/traffic/log-source.js';
-import { parseSources } from '../../packages/agent/dist/traffic/settings.js';
-import { Sums } from '../../packages/agent/dist/traffic/sums.js';
+import { FloodWatch } from '../../packages/agent/src/traffic/floods/flood-watch.ts';
+import { LogReader } from '../../packages/agent/src/traffic/log-source.ts';
+import { parseSources } from '../../packages/agent/src/traffic/settings.ts';
+import { Sums } from '../../packages/agent/src/traffic/sums.ts';
 
 const { values } = parseArgs({ options: { lines: { type: 'string', default: '1000000' } } });
 const count = Number(values.lines);

@@ -16,7 +16,6 @@ usage: install.sh coordinator|agent [options]
   --root FOLDER       install below this folder instead of / (for images and tests)
   --node FILE         the node program that the services run (default /usr/bin/node)
   --release NAME      name of the folder in /opt/trustmonitor/releases (default: version and time)
-  --no-dependencies   leave node_modules out: you put them there
 USAGE
 }
 
@@ -31,10 +30,9 @@ case $role in
   -h | --help) usage; exit 0 ;;
   *) usage >&2; exit 2 ;;
 esac
-root='' keys='' ca='' release='' node=/usr/bin/node dependencies=yes
+root='' keys='' ca='' release='' node=/usr/bin/node
 while [ $# -gt 0 ]; do
   case $1 in
-    --no-dependencies) dependencies=no; shift; continue ;;
     --keys | --ca | --root | --node | --release) [ $# -ge 2 ] || fail "$1 needs a value" 2 ;;
     *) usage >&2; exit 2 ;;
   esac
@@ -49,12 +47,12 @@ while [ $# -gt 0 ]; do
 done
 
 source=$(cd "$(dirname "$0")/../.." && pwd)
-[ -f "$source/packages/cli/dist/main.js" ] || fail "$source is not built: run npm ci && npm run build"
+[ -f "$source/dist/program/THIRD-PARTY.txt" ] || fail "$source is not built: run npm ci && npm run build"
 [ -x "$node" ] || fail "there is no $node: name the program with --node"
 "$node" -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' || fail "$node is older than Node 26"
 if [ -z "$root" ] && [ "$(id -u)" != 0 ]; then fail 'this has to be run by root, or with --root'; fi
 
-# Copy the build output and its runtime dependencies.
+# Copy the bundled program.
 version=$("$node" -p "require('$source/package.json').version")
 release=${release:-$version-$(date -u +%Y%m%dT%H%M%SZ)}
 base=$root/opt/trustmonitor
@@ -62,12 +60,8 @@ target=$base/releases/$release
 [ ! -e "$target" ] || fail "$target is there already: choose another --release"
 umask 022
 mkdir -p "$target"
-(cd "$source" && tar -cf - --exclude=node_modules --exclude='*.tsbuildinfo' package.json \
-  package-lock.json packages/*/package.json packages/*/dist packages/cli/bin \
-  packages/coordinator/migrations packages/coordinator/pages docs/runbooks) | (cd "$target" && tar -xf -)
-if [ "$dependencies" = yes ]; then
-  (cd "$target" && npm ci --omit=dev --omit=optional --ignore-scripts --no-audit --no-fund)
-fi
+cp -R "$source/dist/program/." "$target"
+chmod -R a+rX "$target"
 # A rename replaces the link in one step.
 ln -sfn "releases/$release" "$base/next.$$"
 mv -T "$base/next.$$" "$base/current"

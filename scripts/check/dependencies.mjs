@@ -1,4 +1,4 @@
-// `npm run deps`: checks every package's sources against .dependency-cruiser.cjs, folder-order.mjs, history-tables.mjs and spellings.mjs.
+// `npm run check`: checks every package's sources against .dependency-cruiser.cjs, folder-order.mjs, history-tables.mjs and spellings.mjs.
 //
 // A misconfigured dependency-cruiser scans nothing and reports success. So each run also checks
 // that every source file was scanned, and that each rule catches a planted violation.

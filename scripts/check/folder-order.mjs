@@ -1,4 +1,4 @@
-// The order of the folders inside a package. `npm run deps` holds it against every import, those of types too.
+// The order of the folders inside a package. `npm run check` holds it against every import, those of types too.
 import { posix } from 'node:path';
 
 /**

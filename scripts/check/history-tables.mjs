@@ -1,4 +1,4 @@
-// Only the folders that store rounds and rollups know their forms. `npm run deps` holds that.
+// Only the folders that store rounds and rollups know their forms. `npm run check` holds that.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -135,8 +135,7 @@ export async function withPlanted(violation, work) {
 
 async function addPackage(folder, name) {
   const place = `packages/${name}`;
-  const node = { '@trustmonitor/source': './src/node/index.ts' };
-  const exports = { '.': { '@trustmonitor/source': './src/index.ts' }, './node': node };
+  const exports = { '.': './src/index.ts', './node': './src/node/index.ts' };
   // All but one are declared, so that only the rule under test can fail.
   const dependencies = { pg: '*', undici: '*', vitest: '*' };
   const manifest = { name: `@trustmonitor/${name}`, type: 'module', exports, dependencies };

@@ -1,4 +1,4 @@
-// Only the codec of check definitions knows how a check is spelled in its signed form. `npm run deps` holds that.
+// Only the codec of check definitions knows how a check is spelled in its signed form. `npm run check` holds that.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

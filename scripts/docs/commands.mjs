@@ -1,6 +1,6 @@
 // The list of docs/cli.md, from the commands themselves.
-import { programOf } from '../../packages/cli/dist/commands/index.js';
-import { VERBS } from '../../packages/cli/dist/platform/verbs/noun.js';
+import { programOf } from '../../packages/cli/src/commands/index.ts';
+import { VERBS } from '../../packages/cli/src/platform/verbs/noun.ts';
 import { code } from './markdown.mjs';
 
 const argumentOf = (argument) => {

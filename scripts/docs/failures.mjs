@@ -3,7 +3,7 @@ import {
   FAILURE_CLASSES,
   completeMonitor,
   failureClassV1,
-} from '../../packages/protocol/dist/index.js';
+} from '../../packages/protocol/src/index.ts';
 import { code, tableOf } from './markdown.mjs';
 
 const POLICY = completeMonitor({ name: 'example', url: 'https://example.com/' }).check.retries;

@@ -1,5 +1,5 @@
 // The tables of monitors.md and upgrades.md in docs/reference, from the descriptions of fields, check types and judgements.
-import { CHECK_KINDS, FIELD_ROWS, JUDGEMENTS } from '../../packages/protocol/dist/index.js';
+import { CHECK_KINDS, FIELD_ROWS, JUDGEMENTS } from '../../packages/protocol/src/index.ts';
 import { code, tableOf } from './markdown.mjs';
 
 function yamlOf(value) {

@@ -1,6 +1,6 @@
 // The table of docs/limits.md, from the coordinator's adjustable limits and the fixed ones.
-import { LIMITS } from '../../packages/coordinator/dist/api/http/rate-and-size-limits.js';
-import { INPUT_LIMITS } from '../../packages/protocol/dist/limits.js';
+import { LIMITS } from '../../packages/coordinator/src/api/http/rate-and-size-limits.ts';
+import { INPUT_LIMITS } from '../../packages/protocol/src/limits.ts';
 import { code, tableOf } from './markdown.mjs';
 
 const listRows = (limits, adjustable) =>

@@ -1,7 +1,7 @@
 // The tables of docs/configuration.md, from the descriptions of settings.
-import { AGENT_SETTINGS, JOIN_TOKEN_SETTING } from '../../packages/agent/dist/config.js';
-import { COMMAND_SETTINGS } from '../../packages/cli-base/dist/setting-list.js';
-import { COORDINATOR_SETTINGS } from '../../packages/coordinator/dist/platform/settings-and-defaults.js';
+import { AGENT_SETTINGS, JOIN_TOKEN_SETTING } from '../../packages/agent/src/config.ts';
+import { COMMAND_SETTINGS } from '../../packages/cli-base/src/setting-list.ts';
+import { COORDINATOR_SETTINGS } from '../../packages/coordinator/src/platform/settings-and-defaults.ts';
 import { code, tableOf } from './markdown.mjs';
 
 const rowOf = ([name, { what, fallback, unset = '' }]) => [

@@ -1,5 +1,5 @@
 // The tables of spellings in docs/evidence.md, from the codec of check definitions.
-import { LAYOUTS, SPELLINGS } from '../../packages/protocol/dist/index.js';
+import { LAYOUTS, SPELLINGS } from '../../packages/protocol/src/index.ts';
 import { code, tableOf } from './markdown.mjs';
 
 export const spellingTables = () => ({

@@ -2,7 +2,7 @@
 // Intervals are long where the pictures show days, and short where they show minutes.
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
-import { nextTick } from '../../packages/coordinator/dist/core/rounds/schedule.js';
+import { nextTick } from '../../packages/coordinator/src/core/rounds/schedule.ts';
 import { SHORTEST_JUMP_MS } from './clock.mjs';
 import { PEOPLE, SERVICES, outageAt } from './shop.mjs';
 

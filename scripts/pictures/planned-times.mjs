@@ -1,10 +1,10 @@
 // Takes the place of the agents' `results.js`. Their checks and votes are real, but each response time is the one that
 // the shop plans, because an agent leaves out what it measures on a busy machine.
 import { isOneOff } from '@trustmonitor/protocol';
-import { resultsOf as measuredResults } from '../../packages/agent/dist/run/results.js';
+import { resultsOf as measuredResults } from '../../packages/agent/src/run/results.ts';
 import { planPhases } from './shop.mjs';
 
-export * from '../../packages/agent/dist/run/results.js';
+export * from '../../packages/agent/src/run/results.ts';
 
 export function resultsOf(job, attempts, { selfCheck }, reporter) {
   const fitness = { selfCheck: { ...selfCheck, loopDelayUs: 0 }, unfit: null };

@@ -27,7 +27,7 @@ export async function startStack(folder, { ports }, clock) {
   ];
   await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', channels }));
   // Not the bundle, in which no module can be replaced.
-  const args = [join(ROOT, 'packages/cli/dist/main.js'), 'up', '--monitors', file];
+  const args = [join(ROOT, 'packages/cli/src/main.ts'), 'up', '--monitors', file];
   const child = spawn(process.execPath, args, { env });
   const ended = once(child, 'exit');
   let log = '';

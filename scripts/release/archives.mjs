@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { promisify } from 'node:util';
-import { buildProgram, PROGRAM } from '../build/program.mjs';
+import { buildProgram, PROGRAM } from '../build/program.ts';
 import { writeChecksums } from './checksums.mjs';
 import { packDebian } from './debian-package.mjs';
 import { LAUNCHER, WINDOWS_LAUNCHER } from './launchers.mjs';
@@ -91,7 +91,7 @@ async function layOut(platform, name, scratch, programs) {
   );
   await cp(postgres, join(folder, 'node_modules', binaries), { recursive: true });
   // Link at build time, because users cannot write to an installed package.
-  const { linkLibraries } = await import('../../packages/servers/dist/index.js');
+  const { linkLibraries } = await import('../../packages/servers/src/index.ts');
   await linkLibraries(join(folder, 'node_modules', binaries));
   await writeFile(join(folder, 'trustmonitor'), LAUNCHER);
   for (const file of ['node', 'trustmonitor']) await chmod(join(folder, file), 0o755);

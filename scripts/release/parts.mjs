@@ -31,7 +31,7 @@ export const PARTS = {
 /** @type {Part} */
 async function packForNpm({ npmName, url, isPreview }) {
   await bootstrap();
-  runCommand([process.execPath, 'scripts/build/verifier.mjs']);
+  runCommand([process.execPath, 'scripts/build/verifier.ts']);
   const folder = await makeEmptyFolder('npm');
   const packages = [
     { name: npmName, source: ROOT, files: ['bin', 'dist/program', 'README.md', 'LICENSE'] },

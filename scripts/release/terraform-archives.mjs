@@ -2,7 +2,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { zipSync } from 'fflate';
-import { PROGRAM } from '../build/program.mjs';
+import { PROGRAM } from '../build/program.ts';
 import { writeChecksums } from './checksums.mjs';
 import { ROOT } from '../steps.mjs';
 
@@ -15,7 +15,7 @@ const UNIX = 3;
 
 /** `platform` is such as `linux-x64`, and `node` the path of its Node.js. */
 export async function packProvider(output, version, platform, node) {
-  const { nameTarget } = await import('../../packages/cli/dist/terraform/install.js');
+  const { nameTarget } = await import('../../packages/cli/src/terraform/install.ts');
   // A zip file holds local times, so this one is the same in every zone.
   const entry = (bytes, mode) => [bytes, { os: UNIX, attrs: mode << 16, mtime: new Date(2000, 0) }];
   const files = {

@@ -23,19 +23,21 @@ const OLDEST_NODE = 26;
  */
 export async function bootstrap(options) {
   await install(options);
-  // Imported only now, because it reads the checkout, which `install` has found whole.
-  const { isProgramFresh } = await import('../build/program.mjs');
-  if (!(await isProgramFresh())) requireRoom('build');
+  // Imported only now: it is TypeScript, and `install` has checked the version of Node.js.
+  const { digestSources, isBuiltFrom, PROGRAM, writeVersions } =
+    await import('../build/freshness.ts');
+  if (isBuiltFrom(digestSources())) return writeVersions(PROGRAM);
+  requireRoom('build');
   // In its own process, because the bundler keeps hundreds of megabytes until that ends.
   const result = await withSeconds('building', () =>
-    runQuietly(process.execPath, ['scripts/build/program.mjs'], sizeEnvironment()),
+    runQuietly(process.execPath, ['scripts/build/program.ts'], sizeEnvironment()),
   );
   if (result.ok) return;
   requireNotKilled('The build', result);
   throw new StepFailed(
     `${lastLines(result.output)}\n\n` +
       'The build failed; the reason is above. If you have changed no source, remove ' +
-      'node_modules and packages/*/dist and run the same command again.',
+      'node_modules and run the same command again.',
   );
 }
 

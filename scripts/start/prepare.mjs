@@ -9,7 +9,7 @@ import { ROOT, runMain } from '../steps.mjs';
 const { env } = process;
 // Set where the folder itself is packed, or linked by `npx trustmonitor` in a built checkout.
 const isPacked = env.npm_package_resolved !== undefined;
-const isLinked = env.npm_command === 'exec' && existsSync('packages/cli/dist/main.js');
+const isLinked = env.npm_command === 'exec' && existsSync('dist/program');
 const globalFolder = env.npm_config_global === 'true' ? env.npm_config_global_prefix : undefined;
 
 if (isPacked && !isLinked) {

@@ -9,7 +9,7 @@
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import Fastify, { type FastifyInstance } from 'fastify';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { consoleRoutes } from '../../packages/coordinator/dist/api/routes/console/routes.js';
+import { consoleRoutes } from '../../packages/coordinator/src/api/routes/console/routes.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 
 const executablePath = findChromium({ fullBrowser: true });

@@ -9,7 +9,7 @@ import { createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
-import { COMPILED_COORDINATOR } from '../support/program.ts';
+import { SOURCE_COORDINATOR } from '../support/program.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const HOOKS = new URL('toy-type/hooks.mjs', import.meta.url).href;
@@ -22,8 +22,8 @@ const greeter = await listen(
 afterAll(() => greeter.close());
 const network = await startNetwork({
   members: [{ region: 'eu-west', group: 'eu-west' }],
-  coordinatorScript: COMPILED_COORDINATOR,
-  agentScript: join(ROOT, 'packages/agent/dist/main.js'),
+  coordinatorScript: SOURCE_COORDINATOR,
+  agentScript: join(ROOT, 'packages/agent/src/main.ts'),
   env: () => ({ NODE_OPTIONS }),
 });
 beforeEach(() => showLogsOnFailure(network, ['eu-west']));
@@ -37,7 +37,7 @@ function node(...args: string[]): Promise<{ code: unknown; output: string }> {
   });
 }
 
-const tm = (...args: string[]) => node('packages/cli/dist/main.js', ...args);
+const tm = (...args: string[]) => node('packages/cli/src/main.ts', ...args);
 
 async function fileWith(word: string): Promise<string> {
   const path = join(dirname(network.adminTokenFile), `${word}.yaml`);

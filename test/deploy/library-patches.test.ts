@@ -10,7 +10,7 @@ import {
   plainGuardsOfTypebox,
   postgresOnNode,
   undiciWithoutHttp2,
-} from '../../scripts/build/library-patches.mjs';
+} from '../../scripts/build/library-patches.ts';
 
 const MODULES = resolve(import.meta.dirname, '../../node_modules');
 
@@ -57,7 +57,7 @@ test('a library fails the build once the patched file has moved', async () => {
   expect(await bundle()).toContain('Response = void 0');
   await rename(locate('lib/stream.js'), locate('lib/socket.js'));
   await expect(bundle('lib/socket.js')).rejects.toThrow(
-    'the patch of pg no longer applies: it changed no file of node_modules/pg/. Adapt it in scripts/build/library-patches.mjs',
+    'the patch of pg no longer applies: it changed no file of node_modules/pg/. Adapt it in scripts/build/library-patches.ts',
   );
 });
 

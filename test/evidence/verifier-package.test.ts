@@ -41,7 +41,7 @@ const pack = async (source: string): Promise<string> => {
 };
 
 beforeAll(async () => {
-  await succeed(process.execPath, [join(ROOT, 'scripts/build/verifier.mjs')], ROOT);
+  await succeed(process.execPath, [join(ROOT, 'scripts/build/verifier.ts')], ROOT);
   folder = await mkdtemp(join(tmpdir(), 'tm-verifier-'));
   const { dependencies } = JSON.parse(await readFile(join(BUILT, 'package.json'), 'utf8')) as {
     dependencies: Record<string, string>;

@@ -87,17 +87,6 @@ export default defineConfig({
   plugins: [
     { name: 'mutants', enforce: 'pre', load: (id) => instrumented.get(relative(PACKAGES, id)) },
   ],
-  // Its tests import it by name, which would lead to the built files.
-  resolve: {
-    alias: subjects.some(({ name }) => name === 'verifier')
-      ? [
-          {
-            find: /^@trustmonitor\/evidence(\/node)?$/,
-            replacement: `${PACKAGES}/evidence/src$1/index.ts`,
-          },
-        ]
-      : [],
-  },
   test: {
     root: ROOT,
     include: subjects.flatMap(({ tests }) => tests.map((one) => `packages/${one}/**/*.test.ts`)),
@@ -110,7 +99,6 @@ export default defineConfig({
       'test/support/property-seed.ts',
       'test/mutation/repeat-tests.ts',
     ],
-    server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
     tags: ['scenario', 'soak', 'long', 'timed', 'alone'].map((name) => ({ name, skip: true })),
     // One process, which remembers the mutants that are dead.
     isolate: false,

@@ -22,7 +22,7 @@ let stack: Stack;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'tm-package-'));
-  await run(process.execPath, [join(ROOT, 'scripts/build/program.mjs')], { cwd: ROOT });
+  await run(process.execPath, [join(ROOT, 'scripts/build/program.ts')], { cwd: ROOT });
   await run('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: ROOT });
   const [tarball = ''] = await readdir(folder);
   await run('tar', ['-xzf', tarball], { cwd: folder });

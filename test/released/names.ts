@@ -1,5 +1,5 @@
 /** What a built checkout offers beside its API, one line each: `command monitors add`, `flag apply --prune`, `setting TM_URL`. */
-import { globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
@@ -38,13 +38,22 @@ function listShown(command: Command): Parts {
   };
 }
 
+/** Up to 0.11.0, a checkout ran transpiled modules. */
+function locateModule(checkout: string, path: string): string {
+  const isTranspiled = existsSync(join(checkout, 'scripts/build/transpile.mjs'));
+  const file = isTranspiled
+    ? `${path.replace('/', '/dist/')}.js`
+    : `${path.replace('/', '/src/')}.ts`;
+  return pathToFileURL(join(checkout, 'packages', file)).href;
+}
+
 async function listNames(
   checkout: string,
   listParts: (command: Command) => Parts,
   settings: readonly string[],
 ): Promise<string[]> {
-  const load = (path: string) => import(pathToFileURL(join(checkout, 'packages', path)).href);
-  const { programOf } = (await load('cli/dist/commands/index.js')) as {
+  const load = (path: string) => import(locateModule(checkout, path));
+  const { programOf } = (await load('cli/commands/index')) as {
     programOf: (context: object) => Promise<Command>;
   };
   const walk = (command: Command, path: string): string[] => {
@@ -61,7 +70,7 @@ async function listNames(
   const names = [
     ...walk(await programOf({ settings: { version: '' } }), 'trustmonitor'),
     // The only public package.
-    ...Object.keys((await load('client/dist/index.js')) as object).map((name) => `export ${name}`),
+    ...Object.keys((await load('client/index')) as object).map((name) => `export ${name}`),
     ...[...metrics.matchAll(/^\| `([a-z_]+)` /gm)].map(([, name]) => `metric ${name}`),
     ...settings.map((name) => `setting ${name}`),
   ];

@@ -31,7 +31,7 @@ export interface NetworkOptions {
   readonly env?: (name: string, usual: Environment) => Environment;
   /** Runs instead of the agent, with its settings. */
   readonly agentScript?: string | ((region: string) => string);
-  /** Runs instead of the coordinator; see `COMPILED_COORDINATOR`. */
+  /** Runs instead of the coordinator; see `SOURCE_COORDINATOR`. */
   readonly coordinatorScript?: string;
   /** Receives the output of each process. */
   readonly onOutput?: (name: string, text: string) => void;

@@ -5,6 +5,6 @@ import { join, resolve } from 'node:path';
 const ROOT = resolve(import.meta.dirname, '../..');
 
 export default function setup(): void {
-  const script = join(ROOT, 'scripts/build/program.mjs');
+  const script = join(ROOT, 'scripts/build/program.ts');
   execFileSync(process.execPath, [script], { cwd: ROOT, stdio: 'inherit' });
 }

@@ -1,6 +1,6 @@
 /**
- * The program that tests run: bundled, as users install it. It starts in half the time of the compiled
- * packages, and a run starts hundreds of processes.
+ * The program that tests run: bundled, as users install it. It starts much sooner than the
+ * sources, and a run starts hundreds of processes.
  */
 import { join, resolve } from 'node:path';
 
@@ -11,7 +11,7 @@ export const COORDINATOR = join(PACKAGES, 'coordinator/dist/main.js');
 export const AGENT = join(PACKAGES, 'agent/dist/main.js');
 
 /** The unbundled coordinator, for tests that patch its libraries with a preload script. */
-export const COMPILED_COORDINATOR = resolve(
+export const SOURCE_COORDINATOR = resolve(
   import.meta.dirname,
-  '../../packages/coordinator/dist/main.js',
+  '../../packages/coordinator/src/main.ts',
 );

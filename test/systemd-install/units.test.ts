@@ -2,7 +2,7 @@
 // @module-tag scenario
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readlinkSync, readdirSync, rmSync } from 'node:fs';
-import { statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { AGENT_SETTINGS } from '@trustmonitor/agent';
@@ -25,7 +25,7 @@ function run(command: string, ...args: readonly string[]) {
 
 /** Always pass `--root`: otherwise, running as root would install on this machine. */
 function runInstaller(role: string, release: string, ...more: readonly string[]) {
-  const own = ['--root', root, '--node', process.execPath, '--no-dependencies'];
+  const own = ['--root', root, '--node', process.execPath];
   const script = join(ROOT, 'deploy/systemd/install.sh');
   return run(script, role, '--release', release, ...own, ...more);
 }
@@ -61,7 +61,6 @@ function environmentOf(role: string): Record<string, string> {
 test('installs a complete release and switches to it atomically', () => {
   expect(readlinkSync(at('opt/trustmonitor/current'))).toBe('releases/second');
   expect(readdirSync(at('opt/trustmonitor/releases'))).toEqual(['first', 'second']);
-  symlinkSync(join(ROOT, 'node_modules'), at('opt/trustmonitor/current/node_modules'));
   const version = run(process.execPath, at('opt/trustmonitor/current', CLI), '--version');
   expect([version.status, version.stdout]).toEqual([0, expect.stringMatching(/^\d+\.\d+/)]);
   for (const role of ['coordinator', 'agent']) {

@@ -1,5 +1,5 @@
 /**
- * The agent process: `node dist/main.js`, configured by `TM_*` variables. With `several JSON` it runs one agent
+ * The agent process, configured by `TM_*` variables. With `several JSON` it runs one agent
  * for each object in that list, whose variables are added to those of the process.
  *
  * Exit codes: 0 stopped by SIGTERM or SIGINT; 1 startup failure or internal error; 2 invalid

@@ -11,16 +11,17 @@ if (Number.parseInt(process.versions.node, 10) < 26) {
   process.exit(1);
 }
 
-// A checkout has no bundle.
+// A checkout has no bundle, and runs the source.
 const folder = join(__dirname, '../dist/client');
 const loader = join(folder, 'load.cjs');
-const bundle = existsSync(loader)
+const isBundled = existsSync(loader);
+const bundle = isBundled
   ? require(loader).loadClientBundle(process.argv[2] ?? '', folder, require)
   : null;
 
 // As for an ES module: a command that never finishes has not succeeded.
 const markUnfinished = () => (process.exitCode ??= 13);
 process.once('beforeExit', markUnfinished);
-void (bundle?.start() ?? import('../dist/main.js')).then(() =>
+void (bundle?.start() ?? import(isBundled ? '../dist/main.js' : '../src/main.ts')).then(() =>
   process.off('beforeExit', markUnfinished),
 );

@@ -1,6 +1,6 @@
 /**
  * Loads the script that holds the commands which only read files and call the API
- * (`scripts/build/client-bundle.mjs`), with the code that V8 compiled for the command's last run.
+ * (`scripts/build/client-bundle.ts`), with the code that V8 compiled for the command's last run.
  * `bin/trustmonitor.js` calls it, as CommonJS.
  */
 import { openCodeCache } from './code-cache.ts';

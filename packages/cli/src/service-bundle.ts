@@ -1,5 +1,5 @@
 /**
- * Compiles the chunks of a bundled process (`scripts/build/services.mjs`), and makes its start cheap.
+ * Compiles the chunks of a bundled process (`scripts/build/services.ts`), and makes its start cheap.
  *
  * While a process starts, chunks come from the code cache, and V8's TurboFan is off, because little of what runs then
  * runs again. The start is over when no more chunks are loaded, and the process has real work or is a minute old.
@@ -36,7 +36,7 @@ type Compiled = Map<string, readonly [source: string, code: Buffer]>;
 /** Returns the value of a chunk's source, which `packed` has deflated and in base64. */
 type Evaluate = (name: string, sourceFile: string, packed: string) => unknown;
 
-/** @public Called by the script that `scripts/build/services.mjs` writes. */
+/** @public Called by the script that `scripts/build/services.ts` writes. */
 export function beginStart(digest: string): Evaluate {
   // V8's flags are those of the whole process.
   const { isMainThread } = process.getBuiltinModule('node:worker_threads');

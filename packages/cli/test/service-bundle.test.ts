@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 
-const LOADER = new URL('../dist/service-bundle.js', import.meta.url);
+const LOADER = new URL('../src/service-bundle.ts', import.meta.url);
 const FLAGS = ['--allow-natives-syntax', '--no-concurrent-recompilation', '--input-type=module'];
 
 /** An exit ends the start at once. */

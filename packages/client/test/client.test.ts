@@ -6,7 +6,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { testNetwork } from '../../coordinator/test/support/network.ts';
 import { createClient, route, StreamRefused, type StreamedEvent } from '../src/index.ts';
 
-const GENERATOR = join(import.meta.dirname, '../../../scripts/build/api-types.mjs');
+const GENERATOR = join(import.meta.dirname, '../../../scripts/build/api-types.ts');
 
 const network = await testNetwork();
 await network.start();

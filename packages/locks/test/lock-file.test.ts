@@ -9,11 +9,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { identityOf, LockHeld, parseIdentity, takeLock } from '../src/index.ts';
 
 const FORMAT = { write: JSON.stringify, read: parseIdentity };
-const BUILT = new URL('../dist/index.js', import.meta.url).href;
+const MODULE = new URL('../src/index.ts', import.meta.url).href;
 /** Tries the lock for each line of input, says how that went, and keeps what it got. */
 const CONTENDER = `
   import { createInterface } from 'node:readline';
-  import { parseIdentity, takeLock } from ${JSON.stringify(BUILT)};
+  import { parseIdentity, takeLock } from ${JSON.stringify(MODULE)};
   const kept = [];
   console.log('ready');
   for await (const file of createInterface(process.stdin)) {

@@ -1,5 +1,5 @@
 // Run by nats.test.ts as a separate process: starts a nats-server, prints its pid and waits.
-import { startNatsServer } from '../dist/index.js';
+import { startNatsServer } from '../src/index.ts';
 
 const [binary, directory, nkey] = process.argv.slice(2);
 const server = await startNatsServer({

@@ -1,5 +1,5 @@
 // Run by postgres.test.ts as a separate process: starts PostgreSQL, prints its details and waits.
-import { startPostgres } from '../dist/index.js';
+import { startPostgres } from '../src/index.ts';
 
 const [dataDirectory] = process.argv.slice(2);
 const server = await startPostgres({ dataDirectory, durability: 'none', log: () => {} });

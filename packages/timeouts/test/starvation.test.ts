@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 /** A limit of one second after each 200 ms of CPU time. The state is a process's own, and a busy machine must not count. */
 async function listLimits(slowdowns: number[]): Promise<unknown> {
   const script = `
-    import { stretchIfStarved } from '${new URL('../dist/index.js', import.meta.url).href}';
+    import { stretchIfStarved } from '${new URL('../src/index.ts', import.meta.url).href}';
     let [awakeMs, cpuMs] = [0, 0];
     process.uptime = () => (awakeMs + performance.nodeTiming.idleTime) / 1000;
     process.cpuUsage = () => ({ user: cpuMs * 1000, system: 0 });

@@ -9,10 +9,10 @@ import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { WATCHDOG_PIPE, watchSigns } from '../src/index.ts';
 
-const BUILT = new URL('../dist/index.js', import.meta.url).href;
+const MODULE = new URL('../src/index.ts', import.meta.url).href;
 
 function run(options: string, then: string, env: NodeJS.ProcessEnv = {}) {
-  const source = `import { startWatchdog } from '${BUILT}';
+  const source = `import { startWatchdog } from '${MODULE}';
     startWatchdog({ env: process.env, ${options} }); setInterval(() => {}, 1000); ${then}`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', source], {
     env: { PATH: process.env['PATH'], ...env },

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 
-const BUILT = new URL('../dist/log-output.js', import.meta.url).href;
+const MODULE = new URL('../src/log-output.ts', import.meta.url).href;
 const program = (body: string): string =>
-  `import { openLogOutput } from '${BUILT}'; import fs from 'node:fs';
+  `import { openLogOutput } from '${MODULE}'; import fs from 'node:fs';
    const out = openLogOutput();
    for (let i = 0; i < 10000; i++) out.write('x'.repeat(999) + '\\n');
    ${body}`;

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';
 
-const BUILT = new URL('../dist/shortages.js', import.meta.url).href;
+const MODULE = new URL('../src/shortages.ts', import.meta.url).href;
 const cannotMount = because(
   'needs namespaces',
   spawnSync('unshare', ['-Urm', 'true']).status !== 0,
@@ -13,7 +13,7 @@ const cannotMount = because(
 
 /** `before` is shell and `inside` JavaScript. The mount is visible only to this process. */
 async function shortages(before: string, inside = ''): Promise<string[]> {
-  const source = `import { ShortageWatch } from '${BUILT}'; import fs from 'node:fs';
+  const source = `import { ShortageWatch } from '${MODULE}'; import fs from 'node:fs';
     const watch = new ShortageWatch('/mnt'); ${inside}; await watch.read();
     fs.writeSync(1, JSON.stringify(watch.current.map(({ kind, detail }) => kind + ': ' + detail)));`;
   const script = `mount -t tmpfs -o size=40m,nr_inodes=20 tmpfs /mnt; ${before}

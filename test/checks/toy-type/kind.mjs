@@ -1,10 +1,10 @@
 // Stands at packages/protocol/src/check-definitions/toy.ts: a server must greet with a word.
 import Type from 'typebox';
-import { Strict } from '../schema.js';
-import { CheckCommon, Host, Port } from './common.js';
-import { describeEndpoint } from './endpoint.js';
-import { hostOf, portOf } from './input.js';
-import { checkKind, PROBE_SUBJECTS } from './kind.js';
+import { Strict } from '../schema.ts';
+import { CheckCommon, Host, Port } from './common.ts';
+import { describeEndpoint } from './endpoint.ts';
+import { hostOf, portOf } from './input.ts';
+import { checkKind, PROBE_SUBJECTS } from './kind.ts';
 
 const Word = Type.String({ maxLength: 8 });
 

@@ -9,7 +9,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, onTestFailed } from 'vitest';
 import { selectRounds } from '../../../packages/coordinator/src/platform/store/rounds/index.ts';
 import { showLogsOnFailure, type Replica } from '../../support/network.ts';
-import { COMPILED_COORDINATOR, COORDINATOR } from '../../support/program.ts';
+import { SOURCE_COORDINATOR, COORDINATOR } from '../../support/program.ts';
 import { promisedMs } from './scale.ts';
 import { REGIONS, startWorld, watch } from './world.ts';
 
@@ -48,7 +48,7 @@ export async function startPair({ isBundled = false } = {}) {
   const dieAt = join(await mkdtemp(join(tmpdir(), 'tm-faults-die-')), 'at.json');
   const world = await startWorld({
     databaseUrl,
-    coordinatorScript: isBundled ? COORDINATOR : COMPILED_COORDINATOR,
+    coordinatorScript: isBundled ? COORDINATOR : SOURCE_COORDINATOR,
     broker: async (config) => {
       const broker = await testNats(config);
       brokerPort = Number(new URL(broker.url).port);

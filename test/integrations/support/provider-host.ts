@@ -7,9 +7,9 @@ import { createServer, type AddressInfo } from 'node:net';
 export const PROVIDER_HOST = import.meta.filename;
 
 if (import.meta.main) {
-  const { readSettings } = await import('../../../packages/cli-base/dist/settings.js');
-  const { servePlugin } = await import('../../../packages/cli/dist/terraform/plugin.js');
-  const { createProvider } = await import('../../../packages/cli/dist/terraform/provider.js');
+  const { readSettings } = await import('../../../packages/cli-base/src/settings.ts');
+  const { servePlugin } = await import('../../../packages/cli/src/terraform/plugin.ts');
+  const { createProvider } = await import('../../../packages/cli/src/terraform/provider.ts');
   const settings = readSettings(process.env, '0.0.0', PROVIDER_HOST);
   // Each provider listens for SIGINT.
   process.setMaxListeners(0);

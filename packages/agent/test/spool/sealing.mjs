@@ -55,8 +55,8 @@ fs.open = async (path, flags, mode) => {
 };
 syncBuiltinESMExports();
 
-const { Spool } = await import('../../dist/spool/spool.js');
-const { Attest } = await import('../../dist/attest/attest.js');
+const { Spool } = await import('../../src/spool/spool.ts');
+const { Attest } = await import('../../src/attest/attest.ts');
 const { loadOrCreateSigner } = await import('@trustmonitor/evidence/node');
 const { pino } = await import('pino');
 

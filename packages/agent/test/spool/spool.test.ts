@@ -310,7 +310,7 @@ test('a batch outlasts a lack of file descriptors', async () => {
   await (await openSpool()).keep([batch(1, 3)]);
   const script = `
     import { closeSync, openSync } from 'node:fs';
-    import { Spool } from '${new URL('../../dist/spool/spool.js', import.meta.url).href}';
+    import { Spool } from '${new URL('../../src/spool/spool.ts', import.meta.url).href}';
     const taken = [];
     const release = () => taken.splice(0).forEach((one) => closeSync(one));
     const spool = await Spool.open(process.argv[1], ${MAX_BYTES}, { info() {}, warn: release, error: release });

@@ -14,7 +14,7 @@ interface CommandModule {
 /**
  * To add a command, create its file in the folder of its subject and list it here.
  *
- * @public Read by `scripts/build/client-bundle.mjs`.
+ * @public Read by `scripts/build/client-bundle.ts`.
  */
 export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   'Run:': [

@@ -1,4 +1,4 @@
-/** Pages for any browser: each one HTML file, built from `page/` by scripts/build/page.mjs. */
+/** Pages for any browser: each one HTML file, built from `page/` by scripts/build/page.ts. */
 import { readFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 

@@ -39,9 +39,8 @@ const PROGRAMS = [
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
 ];
 
-/** The same from `src` and from `dist`. */
 const PACKAGE = fileURLToPath(new URL('../..', import.meta.url)).replace(/[/\\]$/, '');
-const RUNNER = join(PACKAGE, 'dist/browser/runner/main.js');
+const RUNNER = fileURLToPath(import.meta.resolve('./runner/main.ts'));
 
 /** How bubblewrap fails where AppArmor restricts user namespaces. */
 const BY_APPARMOR = /setting up uid map: Permission denied|Failed RTM_NEWADDR/;

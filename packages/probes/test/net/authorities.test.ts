@@ -31,7 +31,7 @@ async function runOnMachine(script: string): Promise<string> {
     process.exit();`;
   const { stdout } = await promisify(execFile)(
     process.execPath,
-    ['--conditions=@trustmonitor/source', '--input-type=module', '-e', whole],
+    ['--input-type=module', '-e', whole],
     { cwd: import.meta.dirname, env: { SSL_CERT_FILE: store, SSL_CERT_DIR: folder } },
   );
   return stdout;

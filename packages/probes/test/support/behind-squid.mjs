@@ -11,7 +11,7 @@ import { completeMonitor } from '@trustmonitor/protocol';
 import { makeCertificate } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { decode, encode } from 'dns-packet';
-import { createGuard, runCheck } from '../../dist/index.js';
+import { createGuard, runCheck } from '../../src/index.ts';
 
 const [squid, settings, monitors] = process.argv.slice(2);
 const [SITE, CLOSED, NO_ROUTE] = ['127.0.1.1', '127.0.1.2', ['192.0.2.1', '2001:db8::1']];

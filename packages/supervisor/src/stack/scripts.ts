@@ -1,25 +1,22 @@
-/** Entry points of our processes: `main.js` beside each package's exports. */
+/** Entry points of our processes. The build replaces each `import.meta.resolve` by the module's place in the program. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { EXIT, type ExitCode } from '@trustmonitor/cli-base/exit';
 
 export const coordinatorScript = (): string =>
-  mainBeside(import.meta.resolve('@trustmonitor/coordinator'));
+  fileURLToPath(import.meta.resolve('../../../coordinator/src/main.ts'));
 
-export const agentScript = (): string => mainBeside(import.meta.resolve('@trustmonitor/agent'));
+export const agentScript = (): string =>
+  fileURLToPath(import.meta.resolve('../../../agent/src/main.ts'));
 
 export const commandScript = (): string =>
-  mainBeside(new URL('../../../cli/dist/', import.meta.url).href);
+  fileURLToPath(import.meta.resolve('../../../cli/src/main.ts'));
 
 export const demoTargetScript = (): string =>
-  mainBeside(new URL('../demo-target/', import.meta.url).href);
+  fileURLToPath(import.meta.resolve('../demo-target/main.ts'));
 
-export const choresScript = (): string => mainBeside(new URL('../chores/', import.meta.url).href);
-
-function mainBeside(url: string): string {
-  return fileURLToPath(new URL('main.js', url));
-}
+export const choresScript = (): string => fileURLToPath(import.meta.resolve('../chores/main.ts'));
 
 const FORWARDED_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 

@@ -56,7 +56,7 @@ export function startJitter({ seed, isLate }: Jitter, scope: string): () => void
 export function withJitter(name: string, env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const jitter = readJitter();
   if (jitter === null) return env;
-  const preload = new URL('../../dist/jitter/preload.js', import.meta.url);
+  const preload = new URL('preload.ts', import.meta.url);
   preload.searchParams.set('jitter', JSON.stringify(jitter));
   preload.searchParams.set('name', name);
   return { ...env, NODE_OPTIONS: `${env['NODE_OPTIONS'] ?? ''} --import=${preload.href}`.trim() };

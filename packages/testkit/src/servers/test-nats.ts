@@ -5,7 +5,7 @@ import { findNatsServer, startNatsServer } from '@trustmonitor/servers';
 import type { NatsConfig, RunningNats } from '@trustmonitor/servers';
 import { afterAll } from 'vitest';
 
-/** `.cache` of the checkout: the same place from `src` and from `dist`. */
+/** `.cache` of the checkout. */
 const CACHE_DIR = resolve(import.meta.dirname, '../../../../.cache');
 
 /**

@@ -188,7 +188,7 @@ describe('the root file', () => {
 describe('the page', () => {
   test('is saved as one file without other arguments', async () => {
     execFileSync(process.execPath, [
-      fileURLToPath(new URL('../../../../../scripts/build/page.mjs', import.meta.url)),
+      fileURLToPath(new URL('../../../../../scripts/build/page.ts', import.meta.url)),
     ]);
     const page = join(await scratchFolder(), 'verify.html');
     const { code, stderr } = await tm(['verify', '--save-page', page]);

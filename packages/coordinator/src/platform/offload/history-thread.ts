@@ -12,8 +12,7 @@ import type { DatabaseTime } from '../store/network-time.ts';
 import type { FromThread, Order, ThreadSettings, ToThread } from './messages.ts';
 import type { Pace, Task, TaskThread } from './task.ts';
 
-/** From `src` and from `dist` alike. */
-const SCRIPT = '../../../dist/history-thread.js';
+const SCRIPT = import.meta.resolve('../../history-thread.ts');
 const MANY_MONITORS = 5_000;
 /** A step's rounds outlive any young generation, so a larger one saves no CPU time. */
 const HEAP = { maxYoungGenerationSizeMb: 12 };
@@ -79,7 +78,7 @@ export class HistoryThread implements TaskThread {
   }
 
   #start(): Worker {
-    const { settings, script = new URL(SCRIPT, import.meta.url) } = this.#deps;
+    const { settings, script = new URL(SCRIPT) } = this.#deps;
     const worker: Worker = new Worker(script, {
       workerData: settings,
       execArgv: [],

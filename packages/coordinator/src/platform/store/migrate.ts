@@ -5,11 +5,10 @@ import { readdir, readFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { lock } from './advisory-locks.ts';
 import type { Database, Queryable } from './database.ts';
+import { readDatabaseFunctions } from './database-functions.ts';
 import { isDeadlock } from './faults.ts';
 
 const MIGRATIONS = new URL('../../../migrations/', import.meta.url);
-/** The build joins the source's `.sql` files into this one. */
-const FUNCTIONS = new URL('../../../dist/functions.sql', import.meta.url);
 /** Migrations lock many tables, so they can deadlock with a coordinator of the previous release. */
 const ATTEMPTS = 5;
 
@@ -54,7 +53,7 @@ export async function applyMigrations(tx: Queryable, files: readonly string[]): 
  * The digest is a comment instead of a row, because backups hold rows but no functions.
  */
 async function installFunctions(tx: Queryable, migrations: readonly string[]): Promise<void> {
-  const source = readFileSync(FUNCTIONS, 'utf8');
+  const source = readDatabaseFunctions();
   const digest = createHash('sha256').update(source).update(migrations.join()).digest('hex');
   const { rowCount } = await tx.query(
     "select where obj_description('migration'::regclass, 'pg_class') = $1",
@@ -77,7 +76,7 @@ export const ownFunctions = (): Promise<string[]> =>
   created(/(?<=^create (?:or replace )?function )\w+/gm);
 
 async function created(names: RegExp): Promise<string[]> {
-  const sources = [...(await migrationFiles()).map(readMigration), readFileSync(FUNCTIONS, 'utf8')];
+  const sources = [...(await migrationFiles()).map(readMigration), readDatabaseFunctions()];
   return [...new Set(sources.join('\n').match(names))];
 }
 

@@ -62,7 +62,7 @@ async function create(platform: PlatformName, options: Options, context: Context
   // Throws for an entry that would stop the deployed function.
   (await import('@trustmonitor/probes/borrowed')).createGuard({ allow: allowTargets });
   const bundle = await readFile(
-    new URL(`functions/${platform}.mjs`, import.meta.resolve('@trustmonitor/agent')),
+    new URL(`../dist/functions/${platform}.mjs`, import.meta.resolve('@trustmonitor/agent')),
     'utf8',
   );
   const api = await connectApi(options, settings);

@@ -1,5 +1,5 @@
 /**
- * The standalone verifier. scripts/build/verifier.mjs bundles it into the package
+ * The standalone verifier. scripts/build/verifier.ts bundles it into the package
  * `trustmonitor-verify`. `trustmonitor verify` also uses that bundle, because it loads faster.
  */
 import { Command } from 'commander';

@@ -12,7 +12,7 @@ import { PUBLIC_PAGE } from '../../http/browser.ts';
 
 const SCRIPT = new URL('../../../../pages/install.sh', import.meta.url);
 const AGENT = [
-  // In a checkout, where the compiled agent is many files, `scripts/build/program.mjs` bundles it.
+  // A coordinator that runs from source serves the agent of the checkout's program.
   '../../../../../../dist/program/packages/agent/dist/main.js',
   '../../../../../agent/dist/main.js',
 ].map((path) => new URL(path, import.meta.url));
@@ -85,7 +85,7 @@ function agentFile(): URL {
   const found = AGENT.find((file) => existsSync(file));
   if (found !== undefined) return found;
   throw new TrustMonitorError('not_found', 'the agent has not been bundled', {
-    hint: 'Run `node scripts/build/program.mjs`.',
+    hint: 'Run `node scripts/build/program.ts`.',
   });
 }
 

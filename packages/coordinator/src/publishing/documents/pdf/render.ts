@@ -8,8 +8,7 @@ import type { Printable } from './draw.ts';
 
 export type { Printable };
 
-/** From `src` and from `dist` alike. */
-const THREAD = '../../../../dist/pdf-thread.js';
+const THREAD = import.meta.resolve('../../../pdf-thread.ts');
 const IDLE_MS = 3_000;
 const LIMIT_MS = 180_000;
 
@@ -26,10 +25,7 @@ export function renderPdf(document: Printable): Promise<Buffer> {
 async function renderNext(document: Printable): Promise<Buffer> {
   clearTimeout(idle);
   // An error also rejects `once`. Without a listener, one at any other time would end the process.
-  thread ??= new Worker(new URL(THREAD, import.meta.url), { execArgv: [] }).on(
-    'error',
-    () => undefined,
-  );
+  thread ??= new Worker(new URL(THREAD), { execArgv: [] }).on('error', () => undefined);
   thread.ref();
   try {
     thread.postMessage(document);

@@ -3,21 +3,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../steps.mjs';
 
-const packageName = (specifier) => /^(?:@[^/]+\/)?[^/]+/.exec(specifier)[0];
+const packageName = (specifier: string): string =>
+  /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? specifier;
 
 /**
  * Returns `items` in groups that can be bundled apart. A library that an item imports is in one group, with all that
  * depend on it, so our code never sees two copies of a class. Only what libraries use among themselves may be repeated.
- * @template T
- * @param {readonly T[]} items
- * @param {(item: T) => string[]} listSpecifiers of the libraries that it imports
- * @returns {T[][]}
  */
-export function groupByLibraries(items, listSpecifiers) {
-  const listNames = (item) => listSpecifiers(item).map(packageName);
+export function groupByLibraries<T>(
+  items: readonly T[],
+  listSpecifiers: (item: T) => string[],
+): T[][] {
+  const listNames = (item: T) => listSpecifiers(item).map(packageName);
   const imported = new Set(items.flatMap(listNames));
   const dependencies = readDependencies();
-  let groups = [];
+  let groups: { names: Set<string>; items: T[] }[] = [];
   for (const item of items) {
     const reached = new Set(listNames(item));
     for (const name of reached)
@@ -34,11 +34,13 @@ export function groupByLibraries(items, listSpecifiers) {
 }
 
 /** By name, for all installed versions together. */
-function readDependencies() {
-  const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8'));
-  const byName = new Map();
+function readDependencies(): Map<string, string[]> {
+  const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')) as {
+    packages: Record<string, { dependencies?: object; peerDependencies?: object }>;
+  };
+  const byName = new Map<string, string[]>();
   for (const [path, { dependencies, peerDependencies }] of Object.entries(packages)) {
-    const name = path.split('node_modules/').at(-1);
+    const name = path.replace(/.*node_modules\//, '');
     const own = Object.keys({ ...dependencies, ...peerDependencies });
     byName.set(name, [
       ...(byName.get(name) ?? []),

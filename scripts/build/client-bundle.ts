@@ -2,36 +2,43 @@
 // can keep the compiled code of such a script. `packages/cli/src/client-bundle.ts` loads it.
 import { createHash } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { buildWithinBudget, OPTIONS, plainNamespaces } from './bundling.mjs';
-import { joinChunks } from './lazy-chunks.mjs';
-import { onlyAgentOfUndici, plainGuardsOfTypebox, undiciWithoutHttp2 } from './library-patches.mjs';
-import { scanImports, separateModules } from './module-chunks.mjs';
+import { build, type Plugin } from 'esbuild';
+import { buildWithinBudget, OPTIONS, plainNamespaces } from './bundling.ts';
+import { joinChunks } from './lazy-chunks.ts';
+import { onlyAgentOfUndici, plainGuardsOfTypebox, undiciWithoutHttp2 } from './library-patches.ts';
+import { scanImports, separateModules, type Imports } from './module-chunks.ts';
+import { resolveModule } from './modules.ts';
 import { ROOT } from '../steps.mjs';
 
-const ENTRY = 'packages/cli/dist/start.js';
-const LOADER = 'packages/cli/dist/client-bundle.js';
-const INDEX = 'packages/cli/dist/commands/index.js';
+const ENTRY = 'packages/cli/src/start.ts';
+const LOADER = 'packages/cli/src/client-bundle.ts';
+const INDEX = 'packages/cli/src/commands/index.ts';
 /** A command that can load any of this stays out: it would make the script several times as large. */
 const LARGE =
-  /^packages\/(agent\/|bus\/|coordinator\/|servers\/|import\/dist\/index)|@modelcontextprotocol\//;
+  /^packages\/(agent\/|bus\/|coordinator\/|servers\/|import\/src\/index)|@modelcontextprotocol\//;
 /** Libraries that would otherwise share a chunk with the module that imports them. */
 const RARELY_USED = ['css-select'];
 /** `check` can run every probe, `completion` loads all other commands, `coordinator` imports a program, and `verify` has its own bundle. */
 const APART = ['check', 'completion', 'coordinator', 'verify'];
 
-export async function buildClientBundle(folder) {
-  const { build } = await import('esbuild');
+interface Command {
+  readonly name: string;
+  readonly file: string;
+}
+
+export async function buildClientBundle(folder: string): Promise<void> {
   const inputs = scanImports([ENTRY]);
   const all = await listCommands();
-  const isSmall = ({ file }) => !reachedFrom(file, inputs).some((path) => LARGE.test(path));
+  const isSmall = ({ file }: Command) =>
+    !reachedFrom(file, inputs).some((path) => LARGE.test(path));
   const bundled = all.filter((one) => !APART.includes(one.name) && isSmall(one));
   const leftOut = all.filter((one) => !bundled.includes(one));
   const files = new Set(leftOut.map(({ file }) => file));
-  const modules = reachedFrom(ENTRY, inputs, files).filter((path) => path in inputs);
+  const modules = reachedFrom(ENTRY, inputs, files).filter((path) => inputs.has(path));
   const { entryPoints, external, read } = separateModules(modules, inputs);
-  const { outputFiles, metafile } = await buildWithinBudget({
+  const built = await buildWithinBudget({
     ...OPTIONS,
     external: [...OPTIONS.external, ...external],
     entryPoints: [
@@ -50,10 +57,13 @@ export async function buildClientBundle(folder) {
       plainNamespaces(read),
     ],
   });
-  const { script, rangesWithout } = await joinChunks(outputFiles, metafile, 'm0.js');
+  const { script, rangesWithout } = await joinChunks(built, 'm0.js');
   const digest = createHash('sha256').update(script).digest('hex').slice(0, 16);
   // A command's name may follow these two.
-  const commands = { '--help': rangesWithout([]), '--version': rangesWithout([]) };
+  const commands: Record<string, unknown> = {
+    '--help': rangesWithout([]),
+    '--version': rangesWithout([]),
+  };
   for (const { name, file } of bundled) {
     const reached = reachedFrom(file, inputs);
     const others = bundled.filter((one) => !reached.includes(one.file));
@@ -66,31 +76,31 @@ export async function buildClientBundle(folder) {
   await build({ ...OPTIONS, entryPoints: [LOADER], format: 'cjs', outfile });
 }
 
-async function listCommands() {
-  const { COMMANDS } = await import(pathToFileURL(join(ROOT, INDEX)).href);
+async function listCommands(): Promise<Command[]> {
+  const { COMMANDS } = (await import(pathToFileURL(join(ROOT, INDEX)).href)) as {
+    COMMANDS: Record<string, [name: string, description: string, load: () => unknown][]>;
+  };
   return Object.values(COMMANDS)
     .flat()
-    .map(([name, , load]) => ({
-      name,
-      file: join(dirname(INDEX), /import\(['"](.+)['"]\)/.exec(String(load))[1]).replaceAll(
-        '\\',
-        '/',
-      ),
-    }));
+    .map(([name, , load]) => {
+      const specifier = /import\(['"](.+)['"]\)/.exec(String(load))?.[1];
+      if (specifier === undefined) throw new Error(`${INDEX} names no module for ${name}`);
+      return { name, file: resolveModule(specifier, INDEX) };
+    });
 }
 
-function reachedFrom(file, inputs, avoided = new Set()) {
+function reachedFrom(file: string, inputs: Imports, avoided = new Set<string>()): string[] {
   const reached = new Set([file]);
   for (const from of reached) {
-    for (const { path } of inputs[from]?.imports ?? []) if (!avoided.has(path)) reached.add(path);
+    for (const { path } of inputs.get(from) ?? []) if (!avoided.has(path)) reached.add(path);
   }
   return [...reached];
 }
 
-const without = (commands) => ({
+const without = (commands: readonly Command[]): Plugin => ({
   name: 'without-commands',
-  setup(build) {
-    build.onResolve({ filter: /^\.\// }, ({ path, importer, resolveDir }) => {
+  setup(bundle) {
+    bundle.onResolve({ filter: /^\.\// }, ({ path, importer, resolveDir }) => {
       const file = join(resolveDir, path);
       const isLeftOut =
         importer === join(ROOT, INDEX) && commands.some((one) => join(ROOT, one.file) === file);

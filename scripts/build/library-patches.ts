@@ -2,6 +2,7 @@
 // so each says what it expects, and the build fails without that.
 import { readFile } from 'node:fs/promises';
 import { relative, sep } from 'node:path';
+import type { Plugin } from 'esbuild';
 
 /** To find out whether it runs at Cloudflare, `pg` makes a `Response`, for which Node.js loads all of `fetch`. */
 export const postgresOnNode = patchLibrary('pg', {
@@ -31,15 +32,19 @@ export const undiciWithoutHttp2 = patchLibrary('undici', {
 });
 
 const GUARDS = /^import \{ (.*) \} from '(.*\/guard)\/index\.mjs'/m;
-const GUARD_FILES = { Guard: 'guard', EmitGuard: 'emit', GlobalsGuard: 'globals' };
+const GUARD_FILES: Readonly<Record<string, string>> = {
+  Guard: 'guard',
+  EmitGuard: 'emit',
+  GlobalsGuard: 'globals',
+};
 
 /** esbuild resolves only `import * as`. Through TypeBox's own namespaces, nothing is dropped and each call is slower. */
 export const plainGuardsOfTypebox = patchLibrary('typebox', {
   file: /.*\.mjs/,
   apply(source, refuse) {
-    const importOne = (folder, [name, local = name]) =>
+    const importOne = (folder: string, [name = '', local = name]: string[]) =>
       `import * as ${local} from '${folder}/${GUARD_FILES[name] ?? refuse(`imports the unknown guard ${name}`)}.mjs'`;
-    const importEach = (_statement, list, folder) =>
+    const importEach = (_statement: string, list: string, folder: string) =>
       list
         .split(', ')
         .map((one) => importOne(folder, one.split(' as ')))
@@ -48,18 +53,19 @@ export const plainGuardsOfTypebox = patchLibrary('typebox', {
   },
 });
 
-/**
- * Returns a plugin for esbuild. A build that includes the library fails unless the patch changes one of its files.
- * @param {string} library
- * @param {object} patch
- * @param {RegExp} patch.file matches the whole path within the library
- * @param {readonly string[]} [patch.expects] texts that such a file must contain
- * @param {(source: string, refuse: (why: string) => never) => string} patch.apply
- */
-function patchLibrary(library, { file, expects = [], apply }) {
+interface Patch {
+  /** Matches the whole path within the library. */
+  readonly file: RegExp;
+  /** Texts that such a file must contain. */
+  readonly expects?: readonly string[];
+  readonly apply: (source: string, refuse: (why: string) => never) => string;
+}
+
+/** A build that includes the library fails unless the patch changes one of its files. */
+function patchLibrary(library: string, { file, expects = [], apply }: Patch): Plugin {
   const folder = `node_modules/${library}/`;
-  const explain = (why) =>
-    `the patch of ${library} no longer applies: ${why}. Adapt it in scripts/build/library-patches.mjs, or install the earlier version of ${library}`;
+  const explain = (why: string) =>
+    `the patch of ${library} no longer applies: ${why}. Adapt it in scripts/build/library-patches.ts, or install the earlier version of ${library}`;
   const filter = new RegExp(`${folder}${file.source}$`.replaceAll(/\\?\//g, String.raw`[\\/]`));
   return {
     name: `patch-${library}`,
@@ -67,8 +73,11 @@ function patchLibrary(library, { file, expects = [], apply }) {
       let isApplied = false;
       build.onLoad({ filter }, async ({ path }) => {
         const source = await readFile(path, 'utf8');
-        const refuse = (why) => {
-          const name = relative(build.initialOptions.absWorkingDir, path).replaceAll(sep, '/');
+        const refuse = (why: string): never => {
+          const name = relative(build.initialOptions.absWorkingDir ?? '.', path).replaceAll(
+            sep,
+            '/',
+          );
           throw new Error(explain(`${name} ${why}`));
         };
         for (const text of expects) if (!source.includes(text)) refuse(`lacks \`${text}\``);
@@ -78,7 +87,9 @@ function patchLibrary(library, { file, expects = [], apply }) {
       });
       build.onEnd(({ errors, metafile }) => {
         if (isApplied || errors.length > 0) return null;
-        const isIncluded = Object.keys(metafile.inputs).some((path) => path.includes(folder));
+        const isIncluded = Object.keys(metafile?.inputs ?? {}).some((path) =>
+          path.includes(folder),
+        );
         return isIncluded
           ? { errors: [{ text: explain(`it changed no file of ${folder}`) }] }
           : null;

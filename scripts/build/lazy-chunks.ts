@@ -2,7 +2,8 @@
 // first used. So a command builds only the schemas that it needs, and its cached code has no others.
 // No module may rely on the side effects of another whose exports it does not use.
 import { basename } from 'node:path';
-import { OPTIONS, toAscii } from './bundling.mjs';
+import { transform, type Metafile } from 'esbuild';
+import { OPTIONS, toAscii, type Built } from './bundling.ts';
 
 /** Slow to load, and imported by much that never calls them. Each is a plain object. */
 const LAZY_BUILTINS =
@@ -20,18 +21,18 @@ const CHUNKS_AT_ONCE = 100;
  * Returns the script, whose value is a function that returns the exports of `entry`. `rangesWithout`
  * gives the ranges of it that make a shorter script, for a run that imports none of some chunks.
  */
-export async function joinChunks(files, metafile, entry) {
-  const { functions, reachedWithout } = await toFunctions(files, metafile, entry);
+export async function joinChunks(built: Built, entry: string) {
+  const { functions, reachedWithout } = await toFunctions(built, entry);
   const names = [...functions.keys()];
   const fields = names.map((name) => `"./${name}":${functions.get(name)},\n`);
   // `__root` is the equivalent of the checkout's root.
   const opening = `(function(__require,__url,__beforeRequests){'use strict';
-const __root=__url.slice(0,__url.lastIndexOf('/packages/')+1);return(${link})({\n`;
-  const closing = `},__require,${LAZY_BUILTINS})("./${entry}")})`;
+const __root=__url.slice(0,__url.lastIndexOf('/packages/')+1);return(${String(link)})({\n`;
+  const closing = `},__require,${String(LAZY_BUILTINS)})("./${entry}")})`;
   const parts = [opening, ...fields, closing].map(toAscii);
   return {
     script: parts.join(''),
-    rangesWithout(avoided) {
+    rangesWithout: (avoided: readonly string[]) => {
       const reached = reachedWithout(avoided);
       return rangesOf(parts, [true, ...names.map((name) => reached.has(name)), true]);
     },
@@ -39,57 +40,65 @@ const __root=__url.slice(0,__url.lastIndexOf('/packages/')+1);return(${link})({\
 }
 
 /** The source of a function for each chunk that `entry` can reach, as `link` takes them. */
-export async function toFunctions(files, metafile, entry) {
+export async function toFunctions({ outputFiles, metafile }: Built, entry: string) {
   const texts = new Map(
-    files.map(({ path, text }) => [basename(path), text.replaceAll(BARE_IMPORT, '')]),
+    outputFiles.map(({ path, text }) => [basename(path), text.replaceAll(BARE_IMPORT, '')]),
   );
   const imports = new Map(
-    [...texts].map(([name, text]) => [name, [...text.matchAll(ANY_CHUNK)].map(([, one]) => one)]),
+    [...texts].map(([name, text]) => [
+      name,
+      [...text.matchAll(ANY_CHUNK)].map(([, one = '']) => one),
+    ]),
   );
-  const reachedWithout = (avoided) => {
+  const reachedWithout = (avoided: readonly string[]): Set<string> => {
     const reached = new Set([entry]);
     for (const name of reached) {
-      for (const other of imports.get(name)) if (!avoided.includes(other)) reached.add(other);
+      for (const other of imports.get(name) ?? []) if (!avoided.includes(other)) reached.add(other);
     }
     return reached;
   };
   const libraries = librariesIn(metafile);
-  const [waiting, functions] = [[...reachedWithout([])], new Map()];
+  const waiting = [...reachedWithout([])].map((name) => {
+    const text = texts.get(name);
+    if (text === undefined) throw new Error(`the chunk ${name} is imported, but was not built`);
+    return [name, text] as const;
+  });
+  const functions = new Map<string, string>();
   while (waiting.length > 0) {
     const batch = waiting
       .splice(0, CHUNKS_AT_ONCE)
-      .map(async (name) => [name, await toFunction(texts.get(name), libraries.has(name))]);
+      .map(async ([name, text]) => [name, await toFunction(text, libraries.has(name))] as const);
     for (const [name, source] of await Promise.all(batch)) functions.set(name, source);
   }
   return { functions, reachedWithout };
 }
 
 /** The chunks without code of ours. Stack traces can do without their names. */
-function librariesIn({ outputs }) {
-  const isLibrary = ([, { inputs }]) =>
-    Object.keys(inputs).every((path) => path.includes('node_modules/'));
+function librariesIn({ outputs }: Metafile): Set<string> {
   return new Set(
     Object.entries(outputs)
-      .filter(isLibrary)
+      .filter(([, { inputs }]) =>
+        Object.keys(inputs).every((path) => path.includes('node_modules/')),
+      )
       .map(([path]) => basename(path)),
   );
 }
 
 /** Start and length of each run of wanted parts. */
-function rangesOf(parts, isWanted) {
-  const ranges = [];
+function rangesOf(parts: readonly string[], isWanted: readonly boolean[]) {
+  const ranges: [start: number, length: number][] = [];
   let at = 0;
   for (const [i, { length }] of parts.entries()) {
-    if (isWanted[i] && isWanted[i - 1]) ranges.at(-1)[1] += length;
+    const open = isWanted[i - 1] ? ranges.at(-1) : undefined;
+    if (isWanted[i] && open) open[1] += length;
     else if (isWanted[i]) ranges.push([at, length]);
     at += length;
   }
   return ranges;
 }
 
-async function toFunction(text, minifyIdentifiers) {
-  const { transform } = await import('esbuild');
-  const asObject = (_clause, list) =>
+async function toFunction(text: string, minifyIdentifiers: boolean): Promise<string> {
+  const asObject = (_clause: string, list: string) =>
     `;module.exports={${(list.match(/[^,]+/g) ?? []).map((one) => toField(one, text)).join()}}`;
   const { code } = await transform(
     text.replaceAll(DYNAMIC_IMPORT, '__import("./$1")').replace(EXPORTS, asObject),
@@ -106,39 +115,53 @@ async function toFunction(text, minifyIdentifiers) {
 }
 
 /** A variable may be assigned later, so it needs a getter. */
-function toField(specifier, text) {
-  const [local, name = local] = specifier.split(' as ');
+function toField(specifier: string, text: string): string {
+  const [local = '', name = local] = specifier.split(' as ');
   return text.includes(`function ${local}(`)
     ? `${name}:${local}`
     : `get ${name}(){return ${local}}`;
 }
 
-/** Runs in the script, so it uses nothing from this file. Returns the function that runs a chunk. */
-export function link(chunks, requireBuiltin, lazyBuiltins) {
-  const [loaded, deferred] = [new Map(), new Map()];
-  const importChunk = async (name) => load(name);
+type Exports = Record<PropertyKey, unknown>;
+type Load = (name: string) => Exports;
+export type Chunk = (
+  require: Load,
+  importChunk: (name: string) => Promise<Exports>,
+  module: { exports: Exports },
+) => void;
 
-  function load(name) {
-    if (!(name in chunks)) return requireBuiltin(name);
-    if (!loaded.has(name)) {
-      const module = { exports: {} };
-      chunks[name](defer, importChunk, module);
-      loaded.set(name, module.exports);
-    }
-    return loaded.get(name);
+/** Runs in the script, so it uses nothing from this file. Returns the function that runs a chunk. */
+export function link(
+  chunks: Readonly<Record<string, Chunk>>,
+  requireBuiltin: Load,
+  lazyBuiltins: RegExp,
+): Load {
+  const [loaded, deferred] = [new Map<string, Exports>(), new Map<string, Exports>()];
+  const importChunk = (name: string) => Promise.try(load, name);
+
+  function load(name: string): Exports {
+    const chunk = chunks[name];
+    if (chunk === undefined) return requireBuiltin(name);
+    const known = loaded.get(name);
+    if (known !== undefined) return known;
+    const module = { exports: {} };
+    chunk(defer, importChunk, module);
+    loaded.set(name, module.exports);
+    return module.exports;
   }
 
   /** The first read goes to the proxy, and later ones straight to the exports. */
-  function defer(name) {
+  function defer(name: string): Exports {
     if (!(name in chunks) && !lazyBuiltins.test(name)) return requireBuiltin(name);
-    if (!deferred.has(name)) {
-      const get = (_target, key) =>
-        key === '__esModule'
-          ? undefined
-          : Object.setPrototypeOf(deferred.get(name), load(name))[key];
-      deferred.set(name, Object.create(new Proxy({}, { get })));
-    }
-    return deferred.get(name);
+    const known = deferred.get(name);
+    if (known !== undefined) return known;
+    const get = (_target: object, key: PropertyKey): unknown =>
+      key === '__esModule'
+        ? undefined
+        : (Object.setPrototypeOf(exports, load(name)) as Exports)[key];
+    const exports = Object.create(new Proxy({}, { get })) as Exports;
+    deferred.set(name, exports);
+    return exports;
   }
 
   return load;

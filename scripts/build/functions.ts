@@ -1,23 +1,15 @@
 // Bundles the function agents, one file each. `trustmonitor agents function` writes their settings above them.
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { isFresh } from './freshness.mjs';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
+import { PARTS } from './freshness.ts';
 import { ROOT } from '../steps.mjs';
 
-export const FUNCTIONS = 'packages/agent/dist/functions';
-
-const SOURCES = [
-  ...['agent', 'evidence', 'probes', 'protocol'].map((name) => `packages/${name}/src`),
-  'package-lock.json',
-  'scripts/build/functions.mjs',
-];
-
 /** Lets the bundler drop our modules that an index exports and the function does not use. */
-const withoutUnused = {
+const withoutUnused: Plugin = {
   name: 'without-unused',
-  setup(build) {
-    build.onResolve({ filter: /^\.\.?\/.*\.ts$/ }, ({ path, resolveDir }) => ({
+  setup(bundle) {
+    bundle.onResolve({ filter: /^\.\.?\/.*\.ts$/ }, ({ path, resolveDir }) => ({
       path: join(resolveDir, path),
       sideEffects: false,
     }));
@@ -25,19 +17,19 @@ const withoutUnused = {
 };
 
 /** A Worker cannot interrupt itself, and its clock stands still while it computes. Cloudflare limits its CPU time. */
-const withoutNodeClocks = {
+const withoutNodeClocks: Plugin = {
   name: 'without-node-clocks',
-  setup(build) {
-    build.onLoad({ filter: /probes[/\\]src[/\\]stalls\.ts$/ }, () => ({
+  setup(bundle) {
+    bundle.onLoad({ filter: /probes[/\\]src[/\\]stalls\.ts$/ }, () => ({
       contents: 'export const watchStalls = () => () => {}; export const stalledMs = () => 0;',
     }));
-    build.onLoad({ filter: /probes[/\\]src[/\\]time-limit\.ts$/ }, () => ({
+    bundle.onLoad({ filter: /probes[/\\]src[/\\]time-limit\.ts$/ }, () => ({
       contents: 'export const withinTime = (_what, evaluate) => evaluate();',
     }));
   },
 };
 
-const PLATFORMS = {
+const PLATFORMS: Readonly<Record<string, BuildOptions>> = {
   lambda: {
     entryPoints: ['packages/agent/src/function/lambda.ts'],
     // Optional add-ons of `ws`, and the browser and the clients of services, on which Lambda abstains.
@@ -57,30 +49,23 @@ const PLATFORMS = {
   },
 };
 
-export async function buildFunctions() {
+export async function buildFunctions(): Promise<void> {
   for (const [platform, options] of Object.entries(PLATFORMS)) {
-    const file = join(ROOT, FUNCTIONS, `${platform}.mjs`);
-    if (await isFresh(file, SOURCES)) continue;
-    // Imported lazily: loading it takes longer than the freshness check.
-    const { build } = await import('esbuild');
-    const { outputFiles } = await build({
+    const file = join(ROOT, PARTS.functions, `${platform}.mjs`);
+    const partial = `${file}.${process.pid}`;
+    await build({
       ...options,
       absWorkingDir: ROOT,
       bundle: true,
-      write: false,
+      outfile: partial,
       platform: 'node',
       format: 'esm',
       target: 'node26',
-      conditions: ['@trustmonitor/source'],
       minifySyntax: true,
       minifyWhitespace: true,
       legalComments: 'eof',
       logLevel: 'error',
     });
-    await mkdir(join(ROOT, FUNCTIONS), { recursive: true });
-    await writeFile(`${file}.${process.pid}`, outputFiles[0].contents);
-    await rename(`${file}.${process.pid}`, file);
+    await rename(partial, file);
   }
 }
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) await buildFunctions();

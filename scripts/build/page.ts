@@ -2,28 +2,33 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { isFresh } from './freshness.mjs';
+import { geoEquirectangular, geoPath } from 'd3-geo';
+import { build } from 'esbuild';
+import { feature } from 'topojson-client';
+import type { GeometryCollection, Topology } from 'topojson-specification';
+import { PARTS } from './freshness.ts';
 import { ROOT } from '../steps.mjs';
 
 const PAGE = join(ROOT, 'packages/evidence/page');
-const OUTPUT = join(ROOT, 'packages/evidence/dist/page');
+const OUTPUT = join(ROOT, PARTS.pages);
 export const PAGE_FILE = join(OUTPUT, 'verify.html');
-export const PROOF_FILE = join(OUTPUT, 'proof.html');
-export const REPORT_FILE = join(OUTPUT, 'report.js');
-const SOURCES = [
-  'packages/evidence/page',
-  'packages/evidence/src',
-  'packages/protocol/src',
-  'packages/quorum/src',
-  'package-lock.json',
-  'scripts/build/page.mjs',
-];
 
-const PAGES = [
+type Part = readonly [place: string, text: string];
+
+interface Page {
+  readonly file: string;
+  readonly template: string;
+  readonly styles: readonly string[];
+  readonly script: string;
+  /** Further directives of its content security policy. */
+  readonly allowed?: readonly string[];
+  readonly parts?: () => Promise<Part[]>;
+}
+
+const PAGES: readonly Page[] = [
   { file: PAGE_FILE, template: 'index.html', styles: ['style.css'], script: 'src/main.ts' },
   {
-    file: PROOF_FILE,
+    file: join(OUTPUT, 'proof.html'),
     template: 'proof.html',
     styles: ['style.css', 'proof.css'],
     script: 'src/proof/main.ts',
@@ -33,16 +38,21 @@ const PAGES = [
   },
 ];
 
-/** Builds each page unless it is newer than all its sources. */
-export async function buildPage() {
+export async function buildPages(): Promise<void> {
   await mkdir(OUTPUT, { recursive: true });
-  for (const page of PAGES) if (!(await isFresh(page.file, SOURCES))) await buildOne(page);
-  if (!(await isFresh(REPORT_FILE, SOURCES)))
-    await writeAtomically(REPORT_FILE, await bundleScript('src/report/main.ts'));
+  for (const page of PAGES) await buildOne(page);
+  await writeAtomically(join(OUTPUT, 'report.js'), await bundleScript('src/report/main.ts'));
 }
 
-async function buildOne({ file, template, styles, script, parts, allowed = [] }) {
-  const read = (name) => readFile(join(PAGE, name), 'utf8');
+async function buildOne({
+  file,
+  template,
+  styles,
+  script,
+  parts,
+  allowed = [],
+}: Page): Promise<void> {
+  const read = (name: string) => readFile(join(PAGE, name), 'utf8');
   const style = (await Promise.all(styles.map(read))).join('\n');
   const code = await bundleScript(script);
   const html = fill(await read(template), [
@@ -55,19 +65,16 @@ async function buildOne({ file, template, styles, script, parts, allowed = [] })
 }
 
 /** A server may be reading the file. */
-async function writeAtomically(file, text) {
+async function writeAtomically(file: string, text: string): Promise<void> {
   const partial = `${file}.${process.pid}`;
   await writeFile(partial, text);
   await rename(partial, file);
 }
 
 /** The world's land from 77 degrees north to 55 south, at two units a degree. */
-async function landPath() {
-  const [{ geoEquirectangular, geoPath }, { feature }, { default: world }] = await Promise.all([
-    import('d3-geo'),
-    import('topojson-client'),
-    import('world-atlas/land-110m.json', { with: { type: 'json' } }),
-  ]);
+async function landPath(): Promise<string> {
+  const file = new URL(import.meta.resolve('world-atlas/land-110m.json'));
+  const world = JSON.parse(await readFile(file, 'utf8')) as Topology<{ land: GeometryCollection }>;
   const projection = geoEquirectangular()
     .scale(360 / Math.PI)
     .translate([360, 154])
@@ -75,29 +82,26 @@ async function landPath() {
       [0, 0],
       [720, 264],
     ]);
-  return geoPath(projection).digits(0)(feature(world, world.objects.land));
+  return geoPath(projection).digits(0)(feature(world, world.objects.land)) ?? '';
 }
 
-async function bundleScript(script) {
-  // Imported lazily: loading it takes longer than the freshness check.
-  const { build } = await import('esbuild');
+async function bundleScript(script: string): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [join(PAGE, script)],
     bundle: true,
     write: false,
     format: 'iife',
     target: 'es2022',
-    conditions: ['@trustmonitor/source'],
     minify: true,
     logLevel: 'error',
   });
   // Escape the sequences that the HTML parser recognises inside a script element.
-  return `\n${outputFiles[0].text.trim().replaceAll(/<(\/script|!--)/gi, '\\x3C$1')}\n`;
+  return `\n${outputFiles[0]?.text.trim().replaceAll(/<(\/script|!--)/gi, '\\x3C$1')}\n`;
 }
 
 /** Only this script may run, and it may connect only to its own origin. */
-function policyFor(script, style, allowed) {
-  const hash = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+function policyFor(script: string, style: string, allowed: readonly string[]): string {
+  const hash = (text: string) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
   return [
     "default-src 'none'",
     `script-src ${hash(script)}`,
@@ -110,11 +114,11 @@ function policyFor(script, style, allowed) {
 }
 
 /** Uses a replacer function, so that `$&` in a part stays literal. */
-function fill(template, parts) {
+function fill(template: string, parts: readonly Part[]): string {
   return parts.reduce((html, [place, part]) => {
     if (html.split(place).length !== 2) throw new Error(`the page has no place for ${place}`);
     return html.replace(place, () => part);
   }, template);
 }
 
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) await buildPage();
+if (import.meta.main) await buildPages();

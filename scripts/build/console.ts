@@ -1,31 +1,17 @@
 // Builds packages/console into static files, which the coordinator serves at `/`.
 import { cp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { isFresh } from './freshness.mjs';
+import * as esbuild from 'esbuild';
+import * as rolldown from 'rolldown';
+import { PARTS } from './freshness.ts';
 import { ROOT, StepFailed } from '../steps.mjs';
 
 const CONSOLE = join(ROOT, 'packages/console');
-export const CONSOLE_SITE = join(CONSOLE, 'dist');
+const CONSOLE_SITE = join(ROOT, PARTS.console);
 const HASHED = 'assets/[name]-[hash].js';
-const SOURCES = [
-  'packages/client/src/routes.ts',
-  'packages/console/src',
-  'packages/console/index.html',
-  'packages/console/public',
-  'packages/console/package.json',
-  'packages/evidence/src',
-  'packages/import/src',
-  'packages/protocol/src',
-  'packages/quorum/src',
-  'package-lock.json',
-  'scripts/build/console.mjs',
-];
 
-/** Builds the console unless it is newer than all its sources. */
-export async function buildConsole() {
-  if (await isFresh(join(CONSOLE_SITE, 'index.html'), SOURCES)) return;
+export async function buildConsole(): Promise<void> {
   const partial = `${CONSOLE_SITE}.${process.pid}`;
   try {
     await buildInto(partial);
@@ -37,7 +23,7 @@ export async function buildConsole() {
 }
 
 /** Swaps in the whole site with two renames, retrying if a concurrent build gets in between. */
-async function replaceSite(partial) {
+async function replaceSite(partial: string): Promise<void> {
   const before = `${partial}.before`;
   for (;;) {
     await rename(CONSOLE_SITE, before).catch(unless('ENOENT'));
@@ -49,33 +35,31 @@ async function replaceSite(partial) {
 
 const IGNORED = Symbol('ignored');
 const unless =
-  (...codes) =>
-  (error) => {
-    if (codes.includes(error.code)) return IGNORED;
+  (...codes: readonly unknown[]) =>
+  (error: unknown) => {
+    if (codes.includes((error as NodeJS.ErrnoException).code)) return IGNORED;
     throw error;
   };
 
 /** Parts find each other under any sub-path. The coordinator puts it before the page's own links. */
-async function buildInto(folder) {
+async function buildInto(folder: string): Promise<void> {
   const [main, styles] = await Promise.all([buildScripts(folder), buildStyles(folder)]);
-  const built = { ...styles, 'src/main.tsx': main.fileName };
+  const built: Record<string, string> = { ...styles, 'src/main.tsx': main.fileName };
   const preloads = main.imports.map((file) => `  <link rel="modulepreload" href="/${file}" />\n  `);
   const page = (await readFile(join(CONSOLE, 'index.html'), 'utf8'))
-    .replaceAll(/(?<=="\/)src\/[^"]+/g, (source) => built[source])
+    .replaceAll(/(?<=="\/)src\/[^"]+/g, (source) => built[source] ?? source)
     .replace('</head>', `${preloads.join('')}</head>`);
   await writeFile(join(folder, 'index.html'), page);
   await cp(join(CONSOLE, 'public'), folder, { recursive: true });
 }
 
 /** Returns the first page's chunk. esbuild would split it into 60 files, half as large again. */
-async function buildScripts(dir) {
-  // The bundlers are imported lazily: loading them takes longer than the freshness check.
-  const { build } = await import('rolldown');
-  const { output } = await build({
+async function buildScripts(dir: string): Promise<rolldown.OutputChunk> {
+  const { output } = await rolldown.build({
     cwd: CONSOLE,
     input: ['src/main.tsx', 'src/push-worker.ts', 'src/event-worker.ts'],
     preserveEntrySignatures: false,
-    resolve: { conditionNames: ['@trustmonitor/source', 'import', 'module', 'browser', 'default'] },
+    platform: 'browser',
     tsconfig: false,
     transform: {
       target: 'es2025',
@@ -84,7 +68,9 @@ async function buildScripts(dir) {
     },
     // Schema builders are pure, so unused schemas can be dropped.
     treeshake: { manualPureFunctions: ['Type', 'Strict', 'Nullable'] },
-    onLog: (_level, log, report) => log.code === 'UNRESOLVED_IMPORT' && report('error', log),
+    onLog: (_level, log, report) => {
+      if (log.code === 'UNRESOLVED_IMPORT') report('error', log);
+    },
     output: {
       dir,
       minify: true,
@@ -96,13 +82,14 @@ async function buildScripts(dir) {
       entryFileNames: ({ name }) => (name.endsWith('-worker') ? '[name].js' : HASHED),
     },
   });
-  return output.find(({ name }) => name === 'main');
+  const main = output.filter((file) => file.type === 'chunk').find(({ name }) => name === 'main');
+  if (main === undefined) throw new Error('the console has no chunk named main');
+  return main;
 }
 
 /** Returns the built file of each source. */
-async function buildStyles(folder) {
-  const { build } = await import('esbuild');
-  const { metafile } = await build({
+async function buildStyles(folder: string): Promise<Record<string, string>> {
+  const { metafile } = await esbuild.build({
     absWorkingDir: CONSOLE,
     entryPoints: ['src/style/main.css', 'src/style/icon.svg'],
     outdir: join(folder, 'assets'),
@@ -123,11 +110,19 @@ async function buildStyles(folder) {
 }
 
 /** Makes a file of each `url('tabler:NAME.svg')`. Their package has all in one JSON file, which is quick to install. */
-const icons = {
+const icons: esbuild.Plugin = {
   name: 'icons',
   async setup(build) {
     const file = join(ROOT, 'node_modules/@iconify-json/tabler/icons.json');
-    const { icons: all, width, height } = JSON.parse(await readFile(file, 'utf8'));
+    const {
+      icons: all,
+      width,
+      height,
+    } = JSON.parse(await readFile(file, 'utf8')) as {
+      icons: Record<string, { body: string }>;
+      width: number;
+      height: number;
+    };
     build.onResolve({ filter: /^tabler:/ }, ({ path }) => ({
       path: path.replace('tabler:', ''),
       namespace: 'tabler',
@@ -146,7 +141,7 @@ const icons = {
 /** Size budget for what the first page waits for. Other pages load on demand, and text does not wait for its typeface. */
 const MOST_MAIN_BYTES = 200_000;
 
-async function requireSmall(folder) {
+async function requireSmall(folder: string): Promise<void> {
   const assets = join(folder, 'assets');
   const page = await readFile(join(folder, 'index.html'), 'utf8');
   const main = page.match(/(?<="\/assets\/)[^"]+\.(?:js|css)(?=")/g) ?? [];
@@ -160,5 +155,3 @@ async function requireSmall(folder) {
       `${MOST_MAIN_BYTES} is the limit`,
   );
 }
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) await buildConsole();

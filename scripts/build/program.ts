@@ -1,46 +1,51 @@
 // Bundles the CLI, the coordinator and the agent into `dist/program`: plain JavaScript that needs
 // only Node. The npm package, the archives and the .deb are built from this folder.
 //
-// The layout mirrors the checkout (`packages/coordinator/dist/main.js`,
-// `packages/coordinator/migrations`), so relative paths keep working.
-import { existsSync, readdirSync } from 'node:fs';
+// The layout mirrors the checkout, with `dist` in place of each `src`, so relative paths keep working.
+import { globSync } from 'node:fs';
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { buildClientBundle } from './client-bundle.mjs';
-import { buildConsole } from './console.mjs';
-import { buildFunctions, FUNCTIONS } from './functions.mjs';
-import { buildPage, PAGE_FILE, PROOF_FILE, REPORT_FILE } from './page.mjs';
-import { buildServices } from './services.mjs';
-import { packageFile } from './verifier.mjs';
-import { buildWithinBudget, FONTS, OPTIONS, PDF_DATA, samePlaces, toAscii } from './bundling.mjs';
-import { DATABASE_FUNCTIONS } from './database-functions.mjs';
-import { isFresh } from './freshness.mjs';
-import { buildWithLibrariesApart } from './libraries-apart.mjs';
-import { licences } from './licences.mjs';
+import type { Plugin } from 'esbuild';
+import { buildWithinBudget, FONTS, OPTIONS, ourModules, PDF_DATA, toAscii } from './bundling.ts';
+import { buildClientBundle } from './client-bundle.ts';
+import { buildConsole } from './console.ts';
+import {
+  digestSources,
+  isBuiltFrom,
+  PARTS,
+  PROGRAM,
+  recordDigest,
+  writeVersions,
+} from './freshness.ts';
+import { buildFunctions } from './functions.ts';
+import { buildWithLibrariesApart } from './libraries-apart.ts';
+import { licences } from './licences.ts';
+import { loadModules, toModulePath, placeInProgram } from './modules.ts';
+import { buildPages, PAGE_FILE } from './page.ts';
+import { buildServices } from './services.ts';
+import { packageFile } from './verifier.ts';
 import { sizeEnvironment } from '../start/room.mjs';
-import { ROOT, commitSuffix, runMain } from '../steps.mjs';
-import { transpile, writeIfChanged } from './transpile.mjs';
+import { ROOT, runMain } from '../steps.mjs';
 
-export const PROGRAM = join(ROOT, 'dist/program');
+export { PROGRAM };
 
 const ENTRIES = {
-  'packages/cli/dist/main': 'packages/cli/dist/main.js',
-  'packages/supervisor/dist/demo-target/main': 'packages/supervisor/dist/demo-target/main.js',
-  'packages/supervisor/dist/chores/main': 'packages/supervisor/dist/chores/main.js',
-  'packages/cli/dist/verifier/verifier': 'packages/cli/dist/commands/evidence/verify/verifier.js',
+  'packages/cli/dist/main': 'packages/cli/src/main.ts',
+  'packages/supervisor/dist/demo-target/main': 'packages/supervisor/src/demo-target/main.ts',
+  'packages/supervisor/dist/chores/main': 'packages/supervisor/src/chores/main.ts',
+  'packages/cli/dist/verifier/verifier': 'packages/cli/src/commands/evidence/verify/verifier.ts',
 };
 const SHARED = 'packages/shared';
 const SERVICES = [
-  'packages/agent/dist/main.js',
-  'packages/coordinator/dist/main.js',
-  'packages/coordinator/dist/history-thread.js',
-  'packages/coordinator/dist/pdf-thread.js',
+  'packages/agent/src/main.ts',
+  'packages/coordinator/src/main.ts',
+  'packages/coordinator/src/history-thread.ts',
+  'packages/coordinator/src/pdf-thread.ts',
 ];
 
 /** Apart from the agent, which loads none of it. Playwright reads its own files, so it is copied. */
 const RUNNER_FOLDER = 'packages/probes/dist/browser/runner';
-const RUNNER = { [`${RUNNER_FOLDER}/main`]: `${RUNNER_FOLDER}/main.js` };
+const RUNNER = { [`${RUNNER_FOLDER}/main`]: 'packages/probes/src/browser/runner/main.ts' };
 const PLAYWRIGHT = ['package.json', 'browsers.json', 'index.js', 'index.mjs']
   .concat('LICENSE', 'NOTICE', 'ThirdPartyNotices.txt')
   .concat(
@@ -51,35 +56,31 @@ const PLAYWRIGHT = ['package.json', 'browsers.json', 'index.js', 'index.mjs']
 /** Assets that are read at run time through relative paths. */
 const BESIDE = [
   'packages/cli/bin',
-  FUNCTIONS,
-  'packages/console/dist',
-  DATABASE_FUNCTIONS,
+  ...Object.values(PARTS),
   'packages/coordinator/migrations',
   'packages/coordinator/pages',
   'docs/runbooks',
 ];
-const WITH_VERSION = ['packages/agent', 'packages/cli', 'packages/coordinator', 'packages/probes'];
-
-const SOURCES = [
-  ...readdirSync(join(ROOT, 'packages'))
-    .map((name) => `packages/${name}/src`)
-    .filter((folder) => existsSync(join(ROOT, folder))),
-  ...BESIDE,
-  'packages/evidence/dist/page',
-  'package.json',
-  'package-lock.json',
-  'scripts',
-];
-
-/** A source that is itself built may be missing. */
-export const isProgramFresh = () =>
-  isFresh(join(PROGRAM, 'THIRD-PARTY.txt'), SOURCES).catch(() => false);
+const DATABASE_FUNCTIONS = 'packages/coordinator/src/**/*.sql';
 
 /** Builds the program from the sources, unless it is up to date. */
-export async function buildProgram() {
-  // One after another, to save memory. The console is first, because its bundler runs beside an empty esbuild then.
-  for (const build of [buildConsole, transpile, buildPage, buildFunctions]) await build();
-  if (await isProgramFresh()) return writeVersions(PROGRAM);
+export async function buildProgram(): Promise<void> {
+  const digest = digestSources();
+  if (isBuiltFrom(digest)) {
+    writeVersions(PROGRAM);
+    return;
+  }
+  recordDigest(null);
+  // One at a time, to save memory. The console is first, because its bundler runs beside an empty esbuild then.
+  await buildConsole();
+  await buildPages();
+  await buildFunctions();
+  await bundleProgram();
+  recordDigest(digest);
+}
+
+async function bundleProgram(): Promise<void> {
+  await loadModules();
   const partial = `${PROGRAM}.${process.pid}`;
   try {
     const modules = [
@@ -94,7 +95,12 @@ export async function buildProgram() {
     ];
     await buildClientBundle(join(partial, 'packages/cli/dist/client'));
     for (const path of BESIDE) await cp(join(ROOT, path), join(partial, path), { recursive: true });
-    await writeVersions(partial);
+    for (const file of globSync(DATABASE_FUNCTIONS, { cwd: ROOT }).map((path) =>
+      join(ROOT, path),
+    )) {
+      await cp(file, join(partial, placeInProgram(toModulePath(file))));
+    }
+    writeVersions(partial);
     for (const [from, to] of Object.entries(PDF_DATA)) {
       await cp(join(ROOT, 'node_modules', from), join(partial, to));
     }
@@ -112,33 +118,38 @@ export async function buildProgram() {
   }
 }
 
-const programOptions = (outdir) => ({ ...OPTIONS, outdir, format: 'esm', banner: { js: BANNER } });
+const programOptions = (outdir: string) => ({
+  ...OPTIONS,
+  outdir,
+  format: 'esm' as const,
+  banner: { js: BANNER },
+});
 
 /** Returns the absolute paths of all input files, as `bundleRunner` does. */
-async function bundleCommands(outdir) {
+async function bundleCommands(outdir: string): Promise<string[]> {
   const options = {
     ...programOptions(outdir),
     entryPoints: ENTRIES,
     splitting: true,
     chunkNames: `${SHARED}/[name]-[hash]`,
-    plugins: [samePlaces],
+    plugins: [ourModules()],
   };
   const { files, inputs } = await buildWithLibrariesApart(options, SHARED);
   for (const [path, text] of files) await writeScript(path, text);
   return inputs.map((path) => join(ROOT, path));
 }
 
-async function bundleRunner(outdir) {
+async function bundleRunner(outdir: string): Promise<string[]> {
   const { outputFiles, metafile } = await buildWithinBudget({
     ...programOptions(outdir),
     entryPoints: RUNNER,
-    plugins: [samePlaces, requiredBuiltins, copiedPlaywright],
+    plugins: [ourModules(), requiredBuiltins, copiedPlaywright],
   });
   for (const { path, text } of outputFiles) await writeScript(path, text);
   return Object.keys(metafile.inputs).map((path) => join(ROOT, path));
 }
 
-async function writeScript(path, text) {
+async function writeScript(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, toAscii(text), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
 }
@@ -158,7 +169,7 @@ const BANNER = [
  * `import` reads every export of a built-in module, which defeats lazy loading in Node.js:
  * `node:http` would load all of undici.
  */
-const requiredBuiltins = {
+const requiredBuiltins: Plugin = {
   name: 'required-builtins',
   setup(build) {
     build.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
@@ -170,7 +181,7 @@ const requiredBuiltins = {
   },
 };
 
-const copiedPlaywright = {
+const copiedPlaywright: Plugin = {
   name: 'copied-playwright',
   setup(build) {
     const copy = { path: './playwright/index.mjs', external: true };
@@ -178,28 +189,13 @@ const copiedPlaywright = {
   },
 };
 
-/** They name the commit, which also changes when no source does. */
-async function writeVersions(target) {
-  const suffix = commitSuffix();
-  for (const file of WITH_VERSION.map((path) => `${path}/package.json`)) {
-    const { name, version, type } = JSON.parse(await readFile(join(ROOT, file), 'utf8'));
-    writeIfChanged(
-      join(target, file),
-      `${JSON.stringify({ name, version: version + suffix, type })}\n`,
-    );
-  }
-}
-
-async function copyVerifier(target) {
+async function copyVerifier(target: string): Promise<void> {
   const folder = join(target, 'packages/cli/dist/verifier');
   await cp(PAGE_FILE, join(folder, 'verify.html'));
   await writeFile(join(folder, 'package.json'), await packageFile());
-  await cp(PAGE_FILE, join(target, 'packages/evidence/dist/page/verify.html'));
-  await cp(PROOF_FILE, join(target, 'packages/evidence/dist/page/proof.html'));
-  await cp(REPORT_FILE, join(target, 'packages/evidence/dist/page/report.js'));
 }
 
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
+if (import.meta.main) {
   Object.assign(process.env, sizeEnvironment());
   await runMain(buildProgram);
 }

@@ -1,1 +1,0 @@
-export function transpile(root?: string): Promise<void>;
