@@ -2170,6 +2170,7 @@ CREATE TABLE rollup_block (
   v_partial_ms integer[],
   v_down_ms integer[],
   v_unknown_ms integer[],
+  longest text[],
   CONSTRAINT rollup_block_pkey PRIMARY KEY (monitor, level, at),
   CONSTRAINT rollup_block_level_check CHECK (level = ANY (ARRAY['hour'::text, 'day'::text]))
 ) WITH (toast_tuple_target=128);
@@ -2213,6 +2214,7 @@ CREATE TABLE rollup_day (
   buckets smallint[] NOT NULL,
   counts integer[] NOT NULL,
   measurements jsonb,
+  longest text,
   histogram bytea,
   CONSTRAINT rollup_day_pkey PRIMARY KEY (monitor, at, region)
 );
@@ -2246,6 +2248,7 @@ CREATE TABLE rollup_hour (
   buckets smallint[] NOT NULL,
   counts integer[] NOT NULL,
   measurements jsonb,
+  longest text,
   CONSTRAINT rollup_hour_pkey PRIMARY KEY (monitor, at, region)
 ) PARTITION BY RANGE (at);
 
@@ -2264,6 +2267,7 @@ CREATE TABLE rollup_minute (
   buckets smallint[] NOT NULL,
   counts integer[] NOT NULL,
   measurements jsonb,
+  longest text,
   CONSTRAINT rollup_minute_pkey PRIMARY KEY (monitor, at, region)
 ) PARTITION BY RANGE (at);
 

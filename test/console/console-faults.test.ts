@@ -87,7 +87,16 @@ function periodOf(monitor: string) {
   const at = new Date().toISOString();
   const explanation = { standsOut: false, headline: '', detail: '', firstAt: null, lastAt: null };
   const empty = { availability: { uptime: null }, latency: null, regions: [], events: [] };
-  return { monitor, from: at, to: at, checksKeptFrom: at, ...empty, explanation, buckets: [] };
+  return {
+    monitor,
+    from: at,
+    to: at,
+    checksKeptFrom: at,
+    busyChecks: 0,
+    ...empty,
+    explanation,
+    buckets: [],
+  };
 }
 
 describe('the console', async () => {

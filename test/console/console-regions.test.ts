@@ -95,7 +95,7 @@ test('the Regions page shows where a monitor fails, before the others', async ({
       .getByRole('cell')
       .allInnerTexts();
   const time = expect.stringMatching(/\d.m?s|^up$/i);
-  // On a busy machine, an agent may leave a time out, and say that it is too busy.
+  // On a busy machine, an agent may say that it is too busy.
   await expect.poll(cells).toEqual([time, 'HTTP 503', time]);
   expect(await table.getByRole('rowheader').first().innerText()).not.toBe('a-healthy-one');
   await page

@@ -112,6 +112,7 @@ agents:
   allowTargets: []
   # Any other setting of docs/configuration.md: TM_CONCURRENCY: '256'
   settings: {}
+  # The CPU request is an agent's priority on a busy node. Set no CPU limit: throttling lengthens response times.
   resources:
     requests: { cpu: 250m, memory: 256Mi }
     limits: { memory: 512Mi }

@@ -19,6 +19,8 @@ import { messageOf } from './errors.ts';
 import { Installation } from './installation.ts';
 import { joinAtStart } from './membership/join-at-start.ts';
 import { joinNetwork, resumeMembership } from './membership/join.ts';
+import { readSources } from './traffic/settings.ts';
+import { raisePriority } from './vitals/priority.ts';
 
 const EXIT_FAULT = 1;
 const EXIT_USAGE = 2;
@@ -109,6 +111,7 @@ async function runUntilStopped(
   const agent = await Promise.race([startAgent(settings, log, options), stopRequested]);
   // Stopped before connecting to the broker: there is nothing to finish.
   if (typeof agent === 'string') return false;
+  raisePriority(await readSources(settings.trafficFile, settings.dataDirectory));
   const ownTurn = moved.then(() => sleep(Math.random() * MOVE_WITHIN_MS, null));
   const signal = await Promise.race([stopRequested, ownTurn]);
   log.info({ signal }, 'agent stops');

@@ -47,7 +47,7 @@ import type { OwnClock } from './vitals/own-clock.ts';
 import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/clock.ts';
 import { startKeepalives, type Keepalives } from './keepalive.ts';
 import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
-import { MistimedShare } from './vitals/mistimed-share.ts';
+import { BusyShare } from './vitals/busy-share.ts';
 import { Controls } from './vitals/controls/controls.ts';
 import { Memory } from './vitals/controls/memory.ts';
 import { watchShortages } from './vitals/shortages.ts';
@@ -335,10 +335,10 @@ function assembleProbing(
 ) {
   const { network, agent, region, concurrency } = config;
   const reporter = { network, agent, region, machine: machineId() };
-  const mistimed = new MistimedShare();
+  const busyShare = new BusyShare();
   const overdue = new OverdueProbes((probes) => sinks.keepalives().reportOverdue(probes));
   const onResults: OnResults = (job, results) => {
-    for (const result of results) if (result.final) mistimed.count(result);
+    for (const result of results) if (result.final) busyShare.count(result);
     overdue.noteDone(job);
     sinks.onResults(job, ownClock.correct(results));
   };
@@ -377,5 +377,5 @@ function assembleProbing(
     else if (queue.offer(job, { isUrgent: job.routine !== true })) overdue.watch(job, now);
     else abstain(job, `${queue.waiting} jobs are already queued`);
   };
-  return { start, queue, runner, investigations, reporters: [controls, mistimed] };
+  return { start, queue, runner, investigations, reporters: [controls, busyShare] };
 }

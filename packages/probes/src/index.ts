@@ -33,6 +33,6 @@ export {
   type InvestigationContext,
   type Plan,
 } from './diagnosis/investigate.ts';
-export { listFindings, MAX_FINDINGS } from './timing.ts';
+export { hasUsedTimeout, listFindings, MAX_FINDINGS } from './timing.ts';
 export { validateCheck } from './validate/check.ts';
 export { withValuesInVote } from './values/read-values.ts';

@@ -1,6 +1,7 @@
 /** The probe function type, with its input and output. */
 import type {
   Assertion,
+  Bounds,
   Capture,
   CheckDefinition,
   Failure,
@@ -8,9 +9,9 @@ import type {
   HttpProxy,
   Judged,
   Measurement,
-  ProbedValue,
   Observation,
   Phases,
+  ProbedValue,
   Secrets,
   Step,
   Vote,
@@ -127,11 +128,6 @@ export interface ReadValues {
   readonly findings: readonly Finding[];
 }
 
-export interface Bounds {
-  readonly least: Phases;
-  readonly most: Phases;
-}
-
 /** What one attempt saw. `outcome` is a vote only when the attempt is the job's last. */
 export interface Attempt {
   readonly startedAtMs: number;
@@ -139,8 +135,8 @@ export interface Attempt {
   readonly phases: Phases;
   /** The least and the most that the target took. Absent if there is no doubt. */
   readonly bounds?: Bounds;
-  /** The positions in `steps` of those whose times are not known. */
-  readonly mistimedSteps?: readonly number[];
+  /** The same for each of `steps`. */
+  readonly stepBounds?: readonly Bounds[];
   /** `abstain` when the failure is not the target's or its resolver's. */
   readonly outcome: Vote;
   readonly failure: Failure | null;

@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import {
   FAILURE_CLASSES,
   failureClassV1,
+  type Bounds,
   type Failure,
   type Phases,
   type Secrets,
@@ -18,7 +19,7 @@ import {
   type Stage,
 } from './failure.ts';
 import { decodeText } from './charset.ts';
-import type { Attempt, Bounds, ProbeContext } from './probe.ts';
+import type { Attempt, ProbeContext } from './probe.ts';
 import { Answer, emptyObservation, emptyPhases } from './observation.ts';
 import type { Issued } from './x509.ts';
 import { echoesOf, redacted, withoutSecrets } from './secrets.ts';

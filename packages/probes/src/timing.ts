@@ -1,27 +1,28 @@
 /**
- * A time is true, or it is left out. An attempt knows the least and the most that its target took, and what lies
- * between them may be this process's own delay.
+ * An attempt knows the least and the most that its target took, and what lies between them may be this process's own
+ * delay. Its times are the least, so that our delay makes no target slow, and a finding gives the most.
  */
 import {
+  describeDelays,
   keyExchangeFinding,
-  mistimedFinding,
+  type Bounds,
   type Finding,
   type Phases,
 } from '@trustmonitor/protocol';
 import { emptyPhases } from './observation.ts';
-import type { Attempt, Bounds } from './probe.ts';
+import type { Attempt } from './probe.ts';
 
-/** A time is known if its doubt is within either of these. */
-const TOLERANCE = { us: 2_000, share: 0.1 };
+/** Limits are whole milliseconds. Times that are closer count as one, so that most results need no finding. */
+const RESOLUTION_US = 1_000;
 /** Per result. */
 export const MAX_FINDINGS = 16;
 
-export const isKnown = ({ least, most }: Bounds): boolean =>
-  most.totalUs - least.totalUs <= Math.max(TOLERANCE.us, TOLERANCE.share * least.totalUs);
+function toResolution({ least, most }: Bounds): Bounds {
+  return { least: most.totalUs - least.totalUs < RESOLUTION_US ? most : least, most };
+}
 
-/** A known time is never too short. An unknown one is the least, so that our delay makes no target slow. */
 export function timesWithin(bounds: Bounds): Pick<Attempt, 'phases' | 'durationMs' | 'bounds'> {
-  const phases = isKnown(bounds) ? bounds.most : bounds.least;
+  const phases = toResolution(bounds).least;
   return { phases, durationMs: Math.round(phases.totalUs / 1_000), bounds };
 }
 
@@ -39,22 +40,22 @@ export function addPhases(a: Phases, b: Partial<Phases>): Phases {
 
 const PHASE_NAMES = Object.keys(emptyPhases()) as (keyof Phases)[];
 
-/** The positions of the attempts whose times are not known. */
-export const listMistimed = (steps: readonly (Attempt | null)[]): number[] =>
-  steps.flatMap((step, i) => (step === null || isKnown(boundsOf(step)) ? [] : i));
+/** Whether the attempt lasted as long as its timeout. */
+export const hasUsedTimeout = (attempt: Attempt): boolean =>
+  Math.round(boundsOf(attempt).most.totalUs / 1_000) >= attempt.timeoutMs;
 
-/** An attempt's findings as a result has them: with the mark of a time that is left out. */
+/** An attempt's findings as a result has them: with the longest times. */
 export function listFindings(attempt: Attempt): readonly Finding[] | undefined {
-  const { mistimedSteps = [] } = attempt;
+  const { stepBounds = [] } = attempt;
   const findings = withKeyExchange(attempt);
-  const isWhole = !isKnown(boundsOf(attempt));
-  if (!isWhole && mistimedSteps.length === 0) return findings;
+  const delays = describeDelays([boundsOf(attempt), ...stepBounds].map(toResolution));
+  if (delays === null) return findings;
   // The last finding may name the machine.
   const kept = (findings ?? []).toSpliced(
     MAX_FINDINGS - 2,
     Number(findings?.length === MAX_FINDINGS),
   );
-  return [...kept, mistimedFinding(isWhole ? null : mistimedSteps)];
+  return [...kept, delays];
 }
 
 /** The findings of a failure are taken for its clues, so only an attempt that is up names its key exchange. */

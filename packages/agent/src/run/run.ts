@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import {
+  hasUsedTimeout,
   withValuesInVote,
   type Attempt,
   type Browsers,
@@ -85,7 +86,7 @@ export function createRunner(options: RunnerOptions) {
       check: job.check.definition,
       last,
       secrets: job.secrets,
-      timeoutMs: last !== undefined && last.durationMs >= last.timeoutMs ? last.timeoutMs : null,
+      timeoutMs: last !== undefined && hasUsedTimeout(last) ? last.timeoutMs : null,
       isRepeated: job.isRepeated === true,
     });
     return { attempts, fitness, isRepeatable };

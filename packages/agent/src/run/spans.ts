@@ -1,9 +1,11 @@
 /** A job's results -> its spans: the probe, and the phases of each attempt below it. */
 import {
-  isMistimed,
   isOneOff,
+  longestDurationMsOf,
+  longestPhasesOf,
   parseTimestamp,
   traceIdOf,
+  wasAgentBusy,
   type Job,
   type Result,
 } from '@trustmonitor/protocol';
@@ -35,14 +37,14 @@ export function spansOfProbe(
     name: 'probe',
     kind: 'client',
     startMs: parseTimestamp(first.startedAt),
-    endMs: parseTimestamp(last.startedAt) + last.durationMs,
+    endMs: parseTimestamp(last.startedAt) + longestDurationMsOf(last),
     attributes: {
       'trustmonitor.monitor': job.monitor,
       'trustmonitor.region': job.region,
       'trustmonitor.agent': agent,
       'trustmonitor.vote': outcome,
       'trustmonitor.attempts': results.length,
-      ...(isMistimed(last) && { 'trustmonitor.mistimed': true }),
+      ...(wasAgentBusy(last) && { 'trustmonitor.mistimed': true }),
       ...(failure === null ? {} : { 'error.type': failure.class }),
       ...(typeof response?.address === 'string' && { 'network.peer.address': response.address }),
       ...(typeof response?.status === 'number' && { 'http.response.status_code': response.status }),
@@ -57,12 +59,12 @@ export function spansOfProbe(
     }),
     error: failure === null ? null : `${failure.class}: ${failure.detail}`,
   };
-  const timed = results.filter((result) => !isMistimed(result));
-  return [probe, ...timed.flatMap((result) => phasesOf(result, probe))];
+  return [probe, ...results.flatMap((result) => phasesOf(result, probe))];
 }
 
 /** Each begins where the one before it ended. */
-function phasesOf({ phases, startedAt, attempt }: Result, { traceId, spanId }: Span): Span[] {
+function phasesOf(result: Result, { traceId, spanId }: Span): Span[] {
+  const [{ startedAt, attempt }, phases] = [result, longestPhasesOf(result)];
   let atMs = parseTimestamp(startedAt);
   return PHASES.flatMap(([name, key]): Span[] => {
     const us = phases[key];

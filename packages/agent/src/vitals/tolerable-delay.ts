@@ -31,7 +31,7 @@ export function tolerableDelayMs(
   const excessMs = findExcessMs(last, check);
   if (excessMs > 0)
     return Math.min(limitMs, Math.max(limitMs * TIMED_SHARE, excessMs / HIDDEN_DELAYS));
-  // A stall is left out of the time, although the target may have been slow meanwhile.
+  // The vote rests on the least time, although the target may have been slow meanwhile.
   const mayBeSlow = last.outcome === 'up' && elapsedMs > (check.degradedAfterMs ?? Infinity);
   return isBeyondStalls(last) && !mayBeSlow ? Infinity : limitMs;
 }

@@ -7,16 +7,17 @@ import { createGuard, runCheck } from '@trustmonitor/probes';
 import { expect, onTestFinished, test } from 'vitest';
 import {
   completeMonitor,
-  isMistimed,
   listShownSteps,
-  shownLatencyUsOf,
+  longestLatencyUsOf,
+  longestPhasesOf,
+  wasAgentBusy,
   type Result,
 } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import type { AdmittedJob } from '../../src/jobs/admit.ts';
 import { resultsOf } from '../../src/run/results.ts';
 import { watchLoopDelay } from '../../src/vitals/loop-delay.ts';
-import { MistimedShare } from '../../src/vitals/mistimed-share.ts';
+import { BusyShare } from '../../src/vitals/busy-share.ts';
 import { someResult } from '../kit/results.ts';
 
 /** Shorter than the stalls that a probe notices by itself. */
@@ -47,7 +48,6 @@ async function startProbing(answer: (response: ServerResponse) => unknown) {
     );
     const job = { monitor: 'shop', round: someResult().round, resultFormat: 2 };
     const admitted = { ...job, check: { digest: someResult().check } } as AdmittedJob;
-    // Without a loop delay, only the mark can tell.
     const selfCheck = { canaries: null, loopDelayUs: 0, queued: 0 };
     const reporter = { network: 'acme', agent: 'eu-1', region: 'eu' };
     return resultsOf(admitted, attempts, { selfCheck, unfit: null }, reporter).at(-1)!;
@@ -63,18 +63,22 @@ test.each([
   ['a request', (url: string) => ({ url })],
   ['every address', (url: string) => ({ url, addresses: 'all' })],
   ['a journey', asJourney],
-])('work while the answer to %s lies in the socket leaves its time out', async (_, settings) => {
-  const probe = await startProbing((response) => response.end('ok', () => work()));
-  const result = await probe(settings);
-  expect([result.outcome, shownLatencyUsOf(result)]).toEqual(['up', null]);
-  // The signed time is the least, so that the work makes no target slow.
-  await until(
-    'a time without the work',
-    async () => (await probe(settings)).durationMs < WORK_MS / 2,
-  );
-});
+])(
+  'work while the answer to %s lies in the socket counts only in the longest time',
+  async (_, settings) => {
+    const probe = await startProbing((response) => response.end('ok', () => work()));
+    const result = await probe(settings);
+    expect([result.outcome, wasAgentBusy(result)]).toEqual(['up', true]);
+    expect(longestLatencyUsOf(result)).toBeGreaterThan(WORK_MS * 1_000);
+    // The signed time is the least, so that the work makes no target slow.
+    await until(
+      'a time without the work',
+      async () => (await probe(settings)).durationMs < WORK_MS / 2,
+    );
+  },
+);
 
-test('a time that is kept is never less than the target took', async () => {
+test('the longest time is never less than the target took', async () => {
   let tookUs = 0;
   const probe = await startProbing(async (response) => {
     const beganAt = performance.now();
@@ -83,11 +87,7 @@ test('a time that is kept is never less than the target took', async () => {
     tookUs = (performance.now() - beganAt) * 1_000;
     response.end('ok');
   });
-  const result = await until('a time', async () => {
-    const one = await probe();
-    return isMistimed(one) ? null : one;
-  });
-  expect(result.phases.processingUs).toBeGreaterThanOrEqual(tookUs);
+  expect(longestPhasesOf(await probe()).processingUs).toBeGreaterThanOrEqual(tookUs);
 });
 
 test('work while the target is still busy takes nothing from its time', async () => {
@@ -96,35 +96,33 @@ test('work while the target is still busy takes nothing from its time', async ()
     await pause(200);
     response.end('ok');
   });
-  const shownUs = await until('a time', async () => shownLatencyUsOf(await probe()));
-  expect(shownUs).toBeGreaterThan((199 + WORK_MS) * 1_000);
+  await until('the whole time', async () => (await probe()).durationMs > 199 + WORK_MS);
 });
 
-test('a long journey keeps its time, and leaves out that of a short step in doubt', async () => {
-  const probe = await startProbing(async (response) => {
-    if (response.req.url === '/first') return response.end('ok', () => work(20));
-    await pause(600);
-    return response.end('ok');
+test('each step of a journey has both times', async () => {
+  const probe = await startProbing((response) =>
+    response.end('ok', () => response.req.url === '/first' && work()),
+  );
+  const [first] = await until('a least time without the work', async () => {
+    const result = await probe(asJourney);
+    const signedUs = (result.v !== 1 && result.steps?.[0]?.phases.totalUs) || 0;
+    return signedUs < (WORK_MS / 2) * 1_000 && listShownSteps(result);
   });
-  const steps = await until('a time', async () => {
-    const [first, second] = listShownSteps(await probe(asJourney));
-    return second?.phases ? [first, second] : null;
-  });
-  expect(steps[0]).toMatchObject({ name: 'first', outcome: 'up', phases: null });
+  expect(first?.phases.totalUs).toBeGreaterThan(WORK_MS * 1_000);
 });
 
-test('an agent says when it cannot time a fifth of its checks, and when it can again', () => {
+test('an agent says when it is busy during a fifth of its checks, and when that is over', () => {
   let nowMs = 0;
-  const share = new MistimedShare(() => nowMs);
+  const share = new BusyShare(() => nowMs);
   const playMinute = (stalled: number, all: number) => {
     for (let i = 0; i < all; i += 1) {
-      const selfCheck = { loopDelayUs: i < stalled ? 80_000 : 9_000 };
+      const us = [i < stalled ? '80000' : '9000'];
       share.count({
         phases: { totalUs: 20_000 },
         response: null,
         failure: null,
-        selfCheck,
-      } as Result);
+        findings: [{ code: 'mistimed', values: { us } }],
+      } as unknown as Result);
     }
     nowMs += 60_000;
     return share.report().map(({ kind, detail }) => `${kind}: ${detail}`);

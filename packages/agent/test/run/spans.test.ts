@@ -1,6 +1,6 @@
 /** A probe as spans: in the round's trace, below the job that asked for it. */
 import { createServer } from 'node:http';
-import { ONE_OFF, isMistimed, mistimedFinding, traceIdOf, type Job } from '@trustmonitor/protocol';
+import { ONE_OFF, describeDelays, traceIdOf } from '@trustmonitor/protocol';
 import { LOOPBACK, listen, startOtlpCollector } from '@trustmonitor/testkit/targets';
 import { jobSpanId } from '@trustmonitor/tracing';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -29,14 +29,9 @@ test('the span sent to the target is exported, with its phases as children', asy
   });
   const enrolled = await network.enrolAgent('eu-1', { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url });
   const agent = await enrolled.start();
-  let job: Job;
-  // A busy machine leaves times out, and with them the phases.
-  do {
-    const count = network.coordinator.results.length;
-    job = network.job(httpCheck(`http://${LOOPBACK}:${target.port}/`));
-    network.coordinator.send(job);
-    await expect.poll(() => network.coordinator.results).toHaveLength(count + 1);
-  } while (isMistimed(network.coordinator.results.at(-1)!));
+  const job = network.job(httpCheck(`http://${LOOPBACK}:${target.port}/`));
+  network.coordinator.send(job);
+  await expect.poll(() => network.coordinator.results).toHaveLength(1);
   // Stopping flushes the spans.
   await agent.stop();
 
@@ -71,10 +66,13 @@ test('every attempt is reported, and the last one determines the status', () => 
   expect(spansOfProbe(oneOff, 'ab'.repeat(8), [last])[0]?.parentSpanId).toBeNull();
 });
 
-test('a mistimed attempt has no spans for its phases', () => {
+test('the spans of a busy agent have the longest times, and say so', () => {
   const job = network.job(httpCheck(`http://${LOOPBACK}/`));
-  const result = { ...someResult(), findings: [mistimedFinding(null)] };
-  expect(spansOfProbe(job, 'ab'.repeat(8), [result])).toMatchObject([
-    { name: 'probe', attributes: { 'trustmonitor.mistimed': true } },
-  ]);
+  const { phases: least } = someResult();
+  const most = { ...least, processingUs: 500_000, totalUs: least.totalUs + 500_000 };
+  const result = { ...someResult(), findings: [describeDelays([{ least, most }])!] };
+  const [probe, ...phases] = spansOfProbe(job, 'ab'.repeat(8), [result]);
+  expect(probe?.attributes).toMatchObject({ 'trustmonitor.mistimed': true });
+  const waiting = phases.find(({ name }) => name === 'processing')!;
+  expect(waiting.endMs - waiting.startMs).toBeCloseTo(500);
 });

@@ -1,7 +1,7 @@
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { formatTimestamp, isMistimed, type Job } from '@trustmonitor/protocol';
+import { formatTimestamp, longestLatencyUsOf, type Job } from '@trustmonitor/protocol';
 import type { RunningAgent } from '../../src/index.ts';
 import { httpCheck, startNetwork, type LogLine, type TestNetwork } from '../kit/network.ts';
 import { startTarget, type Target } from '../kit/target.ts';
@@ -134,7 +134,7 @@ describe('overload', () => {
     const result = await resultOf(job.round);
     expect(result.outcome).toBe(outcome);
     expect(result.selfCheck.loopDelayUs).toBeGreaterThan(200_000);
-    expect(isMistimed(result)).toBe(true);
+    expect(longestLatencyUsOf(result)).toBeGreaterThan(300_000);
     await stalling.stop();
   });
 });

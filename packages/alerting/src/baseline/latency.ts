@@ -25,7 +25,10 @@ export interface AnomalyRules extends AnomalyLimits, AgreementRules {}
 /** An answer that was up and counted. */
 export interface LatencySample {
   readonly region: string;
+  /** The least that the target took. */
   readonly latencyUs: number;
+  /** The longest that it can have taken, if that differs. */
+  readonly longestUs?: number;
 }
 
 export interface LatencyState extends Agreement {
@@ -51,10 +54,10 @@ export function observeRound(
   if (samples.length === 0) return { state: before, change: null };
   const rounds = before.rounds + 1;
   const regions = remembered(before.regions, rounds);
-  for (const { region, latencyUs } of samples) {
+  for (const { region, latencyUs, longestUs } of samples) {
     const known = regions.get(region)?.baseline ?? UNKNOWN_REGION;
     const minute = Math.floor(atMs / MINUTE_MS);
-    const { baseline, reading } = observeLatency(known, minute, latencyUs, rules);
+    const { baseline, reading } = observeLatency(known, minute, latencyUs, rules, longestUs);
     regions.set(region, { baseline, reading, lastRound: rounds });
   }
   const { isAnomalous, run, outlierShare } = before;

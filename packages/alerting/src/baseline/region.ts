@@ -55,29 +55,38 @@ export interface Observed {
   readonly reading: Reading | null;
 }
 
-/** `minute`: whole minutes since 1970. */
+/**
+ * `minute`: whole minutes since 1970. The least time is judged, and the longest is learnt: a baseline of a busy
+ * agent's least times would make the usual look slow afterwards.
+ */
 export function observeLatency(
   before: RegionBaseline,
   minute: number,
   latencyUs: number,
   limits: AnomalyLimits,
+  longestUs = latencyUs,
 ): Observed {
   const baseline = reestimated(before, minute);
   if (baseline.estimate === null)
-    return { baseline: learnt(baseline, minute, latencyUs), reading: null };
-  const reading = judge(latencyUs, baseline.estimate, hourlyAt(baseline, minute), limits);
+    return { baseline: learnt(baseline, minute, longestUs), reading: null };
+  const reading = judge(
+    Math.max(1, latencyUs),
+    baseline.estimate,
+    hourlyAt(baseline, minute),
+    limits,
+  );
   if (reading.level !== 'outlier') {
     const calm = baseline.outliers === 0 ? baseline : { ...baseline, outliers: 0 };
-    return { baseline: learnt(calm, minute, latencyUs), reading };
+    return { baseline: learnt(calm, minute, longestUs), reading };
   }
   const outliers = baseline.outliers + 1;
   const outlierSince = outliers === 1 ? minute : baseline.outlierSince;
   if (minute - outlierSince >= ACCEPTED_AFTER_MINUTES) {
     const fresh = { ...UNKNOWN_REGION, hourly: baseline.hourly };
-    return { baseline: learnt(fresh, minute, latencyUs), reading: null };
+    return { baseline: learnt(fresh, minute, longestUs), reading: null };
   }
   const suspect = { ...baseline, outliers, outlierSince };
-  return { baseline: outliers === 1 ? learnt(suspect, minute, latencyUs) : suspect, reading };
+  return { baseline: outliers === 1 ? learnt(suspect, minute, longestUs) : suspect, reading };
 }
 
 /** Null where nothing is known of the hour. */

@@ -18,6 +18,8 @@ export interface RegionSum {
   readonly up: number;
   readonly down: number;
   readonly meanUs: number | null;
+  /** Without the time that may be the agents' own delay. Absent if it is the same. */
+  readonly leastMeanUs?: number | null;
 }
 
 export interface SumsScene {
@@ -71,7 +73,9 @@ export function explainSums({ sums, before, widthMs, cause }: SumsScene): Period
     all === 1 ? '' : ` ${describeRegions(all, listRegions(some))}`;
   const failed = sums.reduce((count, { down }) => count + down, 0);
   const voted = sums.reduce((count, { up }) => count + up, failed);
-  const slow = sums.filter((one) => isLatencySlower(usualUs([one]), one.meanUs ?? 0));
+  const slow = sums.filter((one) =>
+    isLatencySlower(usualUs([one]), one.leastMeanUs ?? one.meanUs ?? 0),
+  );
   const said: string[] = [];
   if (failed > 0) {
     const failing = sums.filter(({ down }) => down > 0);

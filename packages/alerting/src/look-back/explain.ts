@@ -11,8 +11,8 @@ import { describeRegions, listed } from '../cause/agreement.ts';
 import { PHASE_NAMES, PHASE_WORDS } from '../changes/changes.ts';
 import {
   MIN_CHECKS,
+  atLeast,
   findStandingOut,
-  hasPassed,
   isSlowerThanUsual,
   isTimed,
   measureTimes,
@@ -109,7 +109,7 @@ function findSlowness({ checks, usual }: PeriodScene): Finding | null {
   const judged = checks.filter((one) => isTimed(one) && usual.regions.has(one.region));
   const slow = findStandingOut(judged, usual);
   if (slow.length === 0) return null;
-  const [now, before] = [measureTimes(slow), weighUsual(slow, usual)];
+  const [now, before] = [measureTimes(slow.map(atLeast)), weighUsual(slow, usual)];
   const { words, ...place } = locate(slow, judged);
   const phases = blamePhases(slow, now, before);
   const compare = (name: keyof Times): string =>
@@ -121,14 +121,8 @@ function findSlowness({ checks, usual }: PeriodScene): Finding | null {
     checks: slow,
     phases,
     headline: describeFactor(now.latencyUs, before.latencyUs) + words,
-    details: [`${took}, in ${countChecks(slow.length, judged.length)}`, ...describeUntimed(checks)],
+    details: [`${took}, in ${countChecks(slow.length, judged.length)}`],
   };
-}
-
-/** A busy agent cannot time every check, and the figures leave those out. */
-function describeUntimed(checks: readonly Check[]): string[] {
-  const { length } = checks.filter((one) => hasPassed(one) && !isTimed(one));
-  return length === 0 ? [] : [`${plural(length, 'other check')} passed without being timed`];
 }
 
 /** The usual times of these checks' regions. */
@@ -220,11 +214,10 @@ function describeQuiet({ checks, usual }: PeriodScene): { headline: string; deta
       : [
           `${slow.length} of them ${slow.length === 1 ? 'was' : 'were'} slow, with up to ${formatLatency(slowestUs)}`,
         ];
-  const notes = [...strays, ...describeUntimed(checks)];
   const regions = [...new Set(timed.map(({ region }) => region))].toSorted();
   const unjudged = regions.filter((region) => usual.isStandIn || !usual.regions.has(region));
   if (unjudged.length > 0)
-    return say('No check failed.', took, ...notes, describeNoUsual(unjudged, regions.length));
+    return say('No check failed.', took, ...strays, describeNoUsual(unjudged, regions.length));
   const usualUs = weighUsual(timed, usual).latencyUs;
-  return say('Nothing stands out.', `${took}, and ${formatLatency(usualUs)} is usual`, ...notes);
+  return say('Nothing stands out.', `${took}, and ${formatLatency(usualUs)} is usual`, ...strays);
 }

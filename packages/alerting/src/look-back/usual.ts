@@ -6,7 +6,14 @@ import { PHASE_NAMES, SLOWER_BY_US, isPhaseSlower } from '../changes/changes.ts'
 export type Check = Pick<
   PastCheck,
   'region' | 'result' | 'address' | 'latencyUs' | 'phases' | 'reason'
-> & { readonly atMs: number };
+> & {
+  readonly atMs: number;
+  /** The other times are the longest that the target can have taken. Absent if they are the same. */
+  readonly least?: Pick<PastCheck, 'latencyUs' | 'phases'>;
+};
+
+/** The usual is learnt from the longest times, and a check is judged by its least. */
+export const atLeast = (check: Check): Check => ({ ...check, ...check.least });
 
 /** Medians. */
 export type Times = Readonly<Record<Phase | 'latencyUs', number>>;
@@ -90,11 +97,12 @@ export const isLatencySlower = (usualUs: number, us: number): boolean =>
 
 /** As a whole, or in one phase. */
 export function isSlowerThanUsual(check: Check, { regions }: Pick<Usual, 'regions'>): boolean {
-  const [usual, us] = [regions.get(check.region), check.latencyUs ?? 0];
+  const { latencyUs, phases } = check.least ?? check;
+  const [usual, us] = [regions.get(check.region), latencyUs ?? 0];
   if (usual === undefined || !isTimed(check) || us < leastSlowUs(usual.latencyUs)) return false;
   return (
     isLatencySlower(usual.latencyUs, us) ||
-    PHASE_NAMES.some((phase) => isPhaseSlower(usual[phase], check.phases?.[phase] ?? 0))
+    PHASE_NAMES.some((phase) => isPhaseSlower(usual[phase], phases?.[phase] ?? 0))
   );
 }
 

@@ -1,6 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { outliersOf, summariesOf, withHourly } from '../../src/index.ts';
+import {
+  UNKNOWN_LATENCY,
+  observeRound,
+  outliersOf,
+  summariesOf,
+  withHourly,
+} from '../../src/index.ts';
 import { RULES, START_MS, play, type Course } from './series.ts';
 
 const THREE = ['ap', 'eu', 'us'];
@@ -23,6 +29,20 @@ describe('latency anomalies', () => {
       expect(Math.exp(reading.usual.center)).toBeGreaterThan(80_000);
       expect(Math.exp(reading.usual.center)).toBeLessThan(125_000);
     }
+  });
+
+  test('a busy agent is no anomaly, and neither is the end of its load', () => {
+    const calm = { latencyUs: 300_000 };
+    const busy = { latencyUs: 20_000, longestUs: 2_000_000 };
+    let state = UNKNOWN_LATENCY;
+    const changes = [calm, busy, calm]
+      .flatMap((times) => Array.from({ length: LEARNT }, () => ({ region: 'eu', ...times })))
+      .flatMap((sample, minute) => {
+        const step = observeRound(state, START_MS + minute * 60_000, [sample], RULES);
+        state = step.state;
+        return step.change ?? [];
+      });
+    expect(changes).toEqual([]);
   });
 
   test('five times the mean, if latency varies too much for a z-score', () => {

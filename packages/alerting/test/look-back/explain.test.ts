@@ -180,22 +180,14 @@ test('rollups name a slow region', () => {
     expect(explainSums({ ...scene, before, sums }).headline).toMatch(/^9 times slower/);
 });
 
-test('checks that were not timed are counted apart from the figures', () => {
-  const timeFirstSix = (checks: Check[]) =>
-    checks.map((one, i) => (i < 6 ? one : { ...one, latencyUs: null, phases: null }));
-  expect(explain(timeFirstSix(makeChecks(30))).detail).toMatch(
-    /^6 checks passed in a median of .* 24 other checks passed without being timed\.$/,
+test('a check stands out by its least time, and not by its agent’s delay', () => {
+  const quick = makeChecks(30);
+  const slow = makeChecks(
+    30,
+    slowWhere(() => true),
   );
-  expect(
-    explain(
-      timeFirstSix(
-        makeChecks(
-          7,
-          slowWhere(() => true),
-        ),
-      ),
-    ).detail,
-  ).toContain('in all 6 checks. 1 other check passed without being timed.');
+  const delayed = slow.map((one, i) => ({ ...one, least: quick[i]! }));
+  expect([explain(slow).standsOut, explain(delayed).standsOut]).toEqual([true, false]);
 });
 
 test('the usual is a time that was measured, also if half of the earlier checks were slow', () => {

@@ -2,7 +2,7 @@
 
 /** A shaded stretch of time, or a moment if it has no length. Seconds since 1970. */
 export interface ChartMark {
-  readonly kind: 'outage' | 'planned' | 'deployment' | 'flood';
+  readonly kind: 'outage' | 'planned' | 'deployment' | 'flood' | 'busy';
   readonly from: number;
   readonly to: number;
   readonly words: string;

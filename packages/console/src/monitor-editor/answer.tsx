@@ -1,5 +1,10 @@
 /** What the address answers as it is entered, and what could be asserted about that. */
-import { failureWords, isMistimed, type CheckKind, type Result } from '@trustmonitor/protocol';
+import {
+  failureWords,
+  longestLatencyUsOf,
+  type CheckKind,
+  type Result,
+} from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { outcomeOf, type CheckRun } from '../model/check-run.ts';
 import { keepsObjects } from '../model/draft.ts';
@@ -69,12 +74,12 @@ export function Answer({
 }
 
 function describe(result: Result): string {
-  const { failure, response, phases } = result;
+  const { failure, response } = result;
   if (failure !== null) return `${capitalised(failureWords(failure.class))}: ${failure.detail}`;
   const { status = null, bodyBytes = null } = response ?? {};
   return [
     status !== null && `HTTP ${status}`,
-    !isMistimed(result) && latency(phases.totalUs),
+    latency(longestLatencyUsOf(result)),
     bodyBytes !== null && bytes(bodyBytes),
   ]
     .filter(Boolean)

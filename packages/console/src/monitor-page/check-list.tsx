@@ -54,7 +54,6 @@ function Seen({ check, longestUs }: { readonly check: PastCheck; readonly longes
           <p className="muted">{times.join(' · ')}</p>
         </>
       )}
-      {phases === null && reason === null && <p className="muted">This check was not timed.</p>}
       {reason !== null && (
         <p>
           <bdi>{capitalised(reason)}</bdi>

@@ -1,5 +1,10 @@
 /** A monitor's period as a chart. */
-import type { IncidentResource, MonitorPeriod, PeriodBucket } from '@trustmonitor/protocol';
+import {
+  differMuch,
+  type IncidentResource,
+  type MonitorPeriod,
+  type PeriodBucket,
+} from '@trustmonitor/protocol';
 import { marksOf } from '../model/chart-marks.ts';
 import { milliseconds, type ChartMark, type Series } from '../model/latency.ts';
 import { PHASES } from '../parts/phases.tsx';
@@ -45,6 +50,28 @@ function listLines(buckets: readonly PeriodBucket[], split: Split | null): Serie
 
 const MARKS = { deployment: 'deployment', edit: 'deployment', maintenance: 'planned' } as const;
 
+/** One for each run of steps whose mean may be largely the agents' own delay. */
+function markBusy(buckets: readonly PeriodBucket[], step: number): ChartMark[] {
+  const marks: ChartMark[] = [];
+  let isInRun = false;
+  for (const { at, meanUs, leastMeanUs } of buckets) {
+    if (meanUs === null) continue;
+    const isBusy = differMuch(leastMeanUs ?? 0, meanUs);
+    if (isBusy) {
+      const from = (isInRun ? marks.pop()?.from : undefined) ?? seconds(at);
+      marks.push({
+        kind: 'busy',
+        from,
+        to: seconds(at) + step,
+        words: 'Agent busy',
+        isMinor: true,
+      });
+    }
+    isInRun = isBusy;
+  }
+  return marks;
+}
+
 export function periodSeries(
   { buckets, stepMs, events, to }: MonitorPeriod,
   split: Split | null,
@@ -67,7 +94,7 @@ export function periodSeries(
     isStacked: split === 'phases',
     isAligned: true,
     timeouts: buckets.map(({ timeouts }) => timeouts),
-    marks: [...done, ...marksOf(outages, [], Date.parse(to))],
+    marks: [...markBusy(buckets, step), ...done, ...marksOf(outages, [], Date.parse(to))],
     words: (ms) => (ms < 1_000 ? milliseconds(ms) : `${Number((ms / 1_000).toFixed(2))} s`),
   };
 }

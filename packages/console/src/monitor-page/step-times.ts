@@ -3,7 +3,7 @@ import {
   listShownSteps,
   type Phases,
   type RoundDetail,
-  type ShownStep,
+  type Step,
   type Vote,
 } from '@trustmonitor/protocol';
 
@@ -12,7 +12,6 @@ export interface StepColumn {
   readonly at: string;
   /** Null if the check did not reach this step. */
   readonly outcome: Vote | null;
-  /** Null also if the step was not timed. */
   readonly phases: Phases | null;
 }
 
@@ -30,7 +29,7 @@ export function stepTimes(rounds: readonly RoundDetail[]): StepTimes {
       const steps = results.map(({ result }) => stepsIn(result)).find(({ length }) => length > 0);
       return steps === undefined ? [] : [{ id, closedAt, steps }];
     });
-  const fullest = checks.reduce<readonly ShownStep[]>(
+  const fullest = checks.reduce<readonly Step[]>(
     (max, { steps }) => (steps.length >= max.length ? steps : max),
     [],
   );
@@ -42,9 +41,9 @@ export function stepTimes(rounds: readonly RoundDetail[]): StepTimes {
       return { round: id, at: closedAt, outcome, phases };
     }),
   }));
-  const totals = checks.flatMap(({ steps }) => steps.map(({ phases }) => phases?.totalUs ?? 0));
+  const totals = checks.flatMap(({ steps }) => steps.map(({ phases }) => phases.totalUs));
   return { rows, longestUs: Math.max(1, ...totals) };
 }
 
-const stepsIn = (result: RoundDetail['results'][number]['result']): readonly ShownStep[] =>
+const stepsIn = (result: RoundDetail['results'][number]['result']): readonly Step[] =>
   result.final ? listShownSteps(result) : [];

@@ -75,16 +75,7 @@ interface ColumnProps {
 
 function Column({ column: { at, outcome, phases }, longestUs }: ColumnProps) {
   const time = new Date(at).toLocaleString('en-GB');
-  if (phases === null) {
-    const words = outcome === null ? 'not run' : `not timed${outcome === 'down' ? ', failed' : ''}`;
-    return (
-      <span
-        className={outcome === 'down' ? 'failed' : 'no-step'}
-        title={`${time}: ${words}`}
-        style={outcome === 'down' ? { height: '4%' } : {}}
-      />
-    );
-  }
+  if (phases === null) return <span className="no-step" title={`${time}: not run`} />;
   return (
     <span
       className={outcome === 'down' ? 'failed' : ''}

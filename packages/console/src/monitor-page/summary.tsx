@@ -70,6 +70,12 @@ export function MonitorSummary({ monitor, shown, incidents, round }: SummaryProp
         </p>
       )}
       {shown.buckets.length <= 1 && isTimed && <p className="muted chart-note">{shown.basis}</p>}
+      {shown.busyChecks > 0 && (
+        <p className="muted chart-note">
+          The agent was busy during {plural(shown.busyChecks, 'check')}, so the target may have been
+          faster than shown. Warnings and SLOs leave out that delay.
+        </p>
+      )}
       <RegionFigures monitor={monitor} shown={shown} />
     </section>
   );

@@ -1,5 +1,11 @@
 /** The timing breakdown of an attempt. */
-import { isMistimed, type Phases, type Result } from '@trustmonitor/protocol';
+import {
+  leastLatencyUsOf,
+  longestPhasesOf,
+  wasAgentBusy,
+  type Phases,
+  type Result,
+} from '@trustmonitor/protocol';
 import { latency } from '../model/words.ts';
 
 export const PHASES = [
@@ -16,11 +22,17 @@ interface PhaseBarProps {
   readonly isBare?: boolean;
 }
 
-/** A result's phases, or why it has none. */
 export function ResultPhases({ result }: { readonly result: Result }) {
-  if (isMistimed(result))
-    return <div className="phases muted">The agent was too busy to time this check.</div>;
-  return <PhaseBar phases={result.phases} />;
+  return (
+    <>
+      <PhaseBar phases={longestPhasesOf(result)} />
+      {wasAgentBusy(result) && (
+        <div className="phases muted">
+          The agent was busy. The target took at least {latency(leastLatencyUsOf(result))}.
+        </div>
+      )}
+    </>
+  );
 }
 
 export function PhaseBar({ phases, isBare = false }: PhaseBarProps) {

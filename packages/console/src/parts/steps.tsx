@@ -8,7 +8,7 @@ export function Steps({ result }: { readonly result: Result }) {
   const steps = listShownSteps(result);
   if (steps.length === 0) return null;
   const startOf = (i: number): number =>
-    steps.slice(0, i).reduce((sum, { phases }) => sum + (phases?.totalUs ?? 0), 0);
+    steps.slice(0, i).reduce((sum, { phases }) => sum + phases.totalUs, 0);
   const wholeUs = Math.max(1, startOf(steps.length));
   return (
     <ol className="attempt-steps" aria-label="Steps">
@@ -19,19 +19,17 @@ export function Steps({ result }: { readonly result: Result }) {
           </span>
           <span className="step-figure">
             {status === null ? '' : `${status} · `}
-            {phases === null ? 'not timed' : latency(phases.totalUs)}
+            {latency(phases.totalUs)}
           </span>
-          {phases !== null && (
-            <div
-              className="step-time"
-              style={{
-                marginLeft: `${(startOf(i) / wholeUs) * 100}%`,
-                width: `${(phases.totalUs / wholeUs) * 100}%`,
-              }}
-            >
-              <PhaseBar phases={phases} isBare />
-            </div>
-          )}
+          <div
+            className="step-time"
+            style={{
+              marginLeft: `${(startOf(i) / wholeUs) * 100}%`,
+              width: `${(phases.totalUs / wholeUs) * 100}%`,
+            }}
+          >
+            <PhaseBar phases={phases} isBare />
+          </div>
           {failure !== null && <span className="muted">{failure.detail}</span>}
         </li>
       ))}

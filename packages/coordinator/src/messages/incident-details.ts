@@ -1,9 +1,9 @@
 /** Details of an incident: its reason, dissenting regions, what changed, and the effect on users. */
 import { changesSince, type Seen } from '@trustmonitor/alerting';
 import {
-  isAboutUsers,
   failureSeen,
-  isMistimed,
+  isAboutUsers,
+  longestDurationMsOf,
   type Result,
   type Uuid7,
 } from '@trustmonitor/protocol';
@@ -30,7 +30,7 @@ export function insightOf(
   const sawOf = (region: string): string => {
     const result = own.find((one) => one.region === region);
     if (result === undefined) return 'no vote';
-    return reasonIn(result) ?? `it is up${isMistimed(result) ? '' : ` (${result.durationMs} ms)`}`;
+    return reasonIn(result) ?? `it is up (${longestDurationMsOf(result)} ms)`;
   };
   const failing: Seen[] = own.filter(({ region }) => down.has(region));
   const classes = own.flatMap((result) => failureSeen(result)?.class ?? []);

@@ -1,8 +1,8 @@
 /** What each region saw of an incident, by its signed results. */
 import {
   describeHttpError,
-  isMistimed,
   isPush,
+  longestDurationMsOf,
   warningsOf,
   type IncidentPredicate,
   type Result,
@@ -106,10 +106,10 @@ function findSighting(results: readonly Result[], region: string, vote: Vote): S
 }
 
 function seenBy(result: Result): string {
-  const { failure, response, durationMs } = result;
+  const { failure, response } = result;
   if (failure !== null) return describeHttpError(result) ?? failure.detail;
   if (isPush(result)) return warningsOf(result)[0]?.detail ?? 'up';
   const status = response?.status ?? null;
   const answered = status === null ? 'answered' : `answered ${status}`;
-  return isMistimed(result) ? answered : `${answered} in ${durationMs} ms`;
+  return `${answered} in ${longestDurationMsOf(result)} ms`;
 }

@@ -4,6 +4,7 @@ import {
   browserStepName,
   browserStepsOf,
   type Assertion,
+  type Bounds,
   type BrowserCheck,
   type Measurement,
   type PageMetric,
@@ -19,8 +20,9 @@ import { Tunnels } from './browser/tunnels.ts';
 import { judgeReport } from './browser/verdict.ts';
 import { ProbeFailure } from '../failure.ts';
 import { emptyPhases } from '../observation.ts';
-import type { Attempt, Bounds, Probe } from '../probe.ts';
+import type { Attempt, Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
+import { timesWithin } from '../timing.ts';
 import { withoutSecrets } from '../secrets.ts';
 
 /** Times say nothing about the target if the browser waited for a processor for more than this share of them. */
@@ -137,7 +139,7 @@ function completed(seen: Attempt, check: BrowserCheck, { report, run, tunnels }:
   const measurements = measurementsOf(run);
   return {
     ...seen,
-    ...(seen.outcome === 'up' && { bounds: boundByLoss(seen, report) }),
+    ...(seen.outcome === 'up' && timesWithin(boundByLoss(seen, report))),
     ...(steps.length > 0 && { steps }),
     ...(measurements.length > 0 && { measurements }),
     ...(seen.outcome === 'down' && captureOf(report, tunnels.failures, run.sensitive)),

@@ -8,13 +8,14 @@
  *     secrets  secrets, saved values and cookies are redacted from the attempt
  */
 import type {
+  Bounds,
   Failure,
   FailureClass,
   HttpCheck,
   JourneyCheck,
   JourneyStep,
-  ProbedValue,
   Observation,
+  ProbedValue,
   Step,
 } from '@trustmonitor/protocol';
 import { checkKindOf, FORM_ACTION, formatSaved, referencesTo } from '@trustmonitor/protocol';
@@ -33,7 +34,7 @@ import type { Attempt, Probe, ProbeContext } from '../probe.ts';
 import { outcomeOf, type Run, TIMEOUTS } from '../run.ts';
 import { redacted, spellingsOf } from '../secrets.ts';
 import { stalledMs } from '../stalls.ts';
-import { boundsOf, listMistimed } from '../timing.ts';
+import { boundsOf } from '../timing.ts';
 import { hasSource } from '../values/read-values.ts';
 import { request } from './http.ts';
 
@@ -56,8 +57,8 @@ class Journey {
   /** Shared with the overall run. */
   private sensitive: string[] = [];
   private readonly steps: Step[] = [];
-  /** The attempt of each of `steps`, if it had one. */
-  private readonly attempts: (Attempt | null)[] = [];
+  /** Of each of `steps`. */
+  private readonly stepBounds: Bounds[] = [];
   /** URL of the latest response. */
   private base: URL | null = null;
   private page: Page | null = null;
@@ -235,7 +236,7 @@ class Journey {
   ): void {
     const phases = seen?.phases ?? emptyPhases();
     if (always !== true && seen !== null) run.addStep(boundsOf(seen));
-    this.attempts.push(seen);
+    this.stepBounds.push(boundsOf(seen ?? { phases }));
     for (const { code, detail } of seen?.warnings ?? []) run.warn(code, `${name}: ${detail}`);
     const outcome = failure !== null && always === true ? 'abstain' : outcomeOf(failure);
     const status = seen?.response?.status ?? null;
@@ -260,7 +261,7 @@ class Journey {
         },
         ...(this.steps.length === 0 ? {} : { steps: this.steps }),
         keyExchange,
-        mistimedSteps: listMistimed(this.attempts),
+        stepBounds: this.stepBounds,
         ...(clues === undefined ? {} : { clues }),
         ...(read.length > 0 && { values }),
       },

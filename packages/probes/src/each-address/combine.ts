@@ -4,13 +4,19 @@
  * It is up if any address is. Its steps list the failing ones, which make the round `partial`.
  */
 import { isIP } from 'node:net';
-import { failureWords, isPostQuantum, type Step, type Warning } from '@trustmonitor/protocol';
+import {
+  failureWords,
+  isPostQuantum,
+  type Bounds,
+  type Step,
+  type Warning,
+} from '@trustmonitor/protocol';
 import { excerpt, MAX_DETAIL } from '../failure.ts';
 import { MAX_ADDRESSES } from '../net/resolve.ts';
 import { joinExpiring } from '../net/validity.ts';
-import type { Attempt, Bounds } from '../probe.ts';
+import type { Attempt } from '../probe.ts';
 import { MAX_WARNING_CHARS, MAX_WARNINGS } from '../run.ts';
-import { boundsOf, listMistimed, timesWithin } from '../timing.ts';
+import { boundsOf, timesWithin } from '../timing.ts';
 
 export interface Part {
   /** The address at which the attempt ended, or the host that it could not resolve. */
@@ -70,7 +76,7 @@ export function combine(unordered: readonly Part[], lookup: Attempt): Attempt {
     response: response && { ...response, addresses: addresses.slice(0, MAX_ADDRESSES) },
     warnings: warnings.slice(0, MAX_WARNINGS),
     steps,
-    mistimedSteps: listMistimed(listed.map((part) => part.attempt)),
+    stepBounds: listed.map((part) => boundsOf(part.attempt)),
     ...(findings.length > 0 && { findings }),
   };
 }

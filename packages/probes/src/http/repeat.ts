@@ -4,7 +4,7 @@ import { excerpt, MAX_DETAIL, ProbeFailure, toFailure } from '../failure.ts';
 import type { Attempt, ProbeContext } from '../probe.ts';
 import { TIMEOUTS } from '../run.ts';
 import { stalledMs } from '../stalls.ts';
-import { boundsOf, timesWithin } from '../timing.ts';
+import { boundsOf, hasUsedTimeout, timesWithin } from '../timing.ts';
 
 /** A try with less time than this is skipped. */
 const MIN_TRY_MS = 50;
@@ -49,5 +49,5 @@ export async function repeatUntilUp(
   };
 }
 
-const isTimeout = ({ failure, durationMs, timeoutMs }: Attempt): boolean =>
-  TIMEOUTS.has(failure?.class ?? '') || durationMs >= timeoutMs;
+const isTimeout = (attempt: Attempt): boolean =>
+  TIMEOUTS.has(attempt.failure?.class ?? '') || hasUsedTimeout(attempt);

@@ -6,7 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { constants, tmpdir } from 'node:os';
+import { constants, getPriority, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { codeOf, isExhausted, ProbeFailure } from '../failure.ts';
 import type { Plugin } from './catalogue.ts';
@@ -81,10 +81,20 @@ async function runMarked(
       // Replace each inheritable descriptor with /dev/null.
       stdio: ['ignore', 'pipe', 'pipe', ...Array<number>(limits.host.inheritedFiles).fill(devNull)],
     });
+    dropPriority(child.pid);
     return await new Running(plugin, child, limits, mark).ended;
   } finally {
     closeSync(devNull);
     await rm(folder, { recursive: true, force: true }).catch(() => undefined);
+  }
+}
+
+/** A plugin does not inherit the agent's raised priority. */
+function dropPriority(pid: number | undefined): void {
+  try {
+    if (pid !== undefined && getPriority() < 0) setPriority(pid, 0);
+  } catch {
+    // It has ended already.
   }
 }
 

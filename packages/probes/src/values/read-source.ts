@@ -10,7 +10,7 @@ import { asTyped } from '../document.ts';
 import { capture, select, sortMembers, withinTime, type JSONValue } from '../engines.ts';
 import type * as Html from '../html/page.ts';
 import type { Run } from '../run.ts';
-import { isKnown } from '../timing.ts';
+import { timesWithin } from '../timing.ts';
 
 /** A number with the unit of its measurement, or a text. */
 export type Read = { readonly number: number; readonly unit: string } | string;
@@ -86,9 +86,9 @@ function find(source: ValueSource, run: Run, markup: Markup | null): Read | null
   }
 }
 
+/** The least, because a value has limits. */
 function findLatency(phase: string, run: Run): Read | null {
-  const bounds = run.bounds();
-  const us = isKnown(bounds) ? bounds.most[`${phase}Us` as keyof Phases] : null;
+  const us = timesWithin(run.bounds()).phases[`${phase}Us` as keyof Phases];
   return measured(us === null ? null : us / 1e6, 's');
 }
 

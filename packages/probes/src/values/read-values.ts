@@ -23,7 +23,7 @@ import { challengeIn } from '../http/turned-away.ts';
 import type { Attempt, ProbeContext, ReadValues } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { withoutCredentials, withoutSecrets } from '../secrets.ts';
-import { isKnown, MAX_FINDINGS } from '../timing.ts';
+import { MAX_FINDINGS } from '../timing.ts';
 import { isPage, listFields } from './list-fields.ts';
 import { describeSurroundings } from './missing.ts';
 import { isCutOff, readsContent, readsMarkup, readSource, type Markup } from './read-source.ts';
@@ -90,10 +90,8 @@ function readValue(value: ProbedValue, response: Response): ReadValues {
   try {
     const source = parseValueSource(from);
     const read = readCleanly(source, run, markup);
-    if (read === null) {
-      const flaw = explainAbsence(source, response);
-      return { measurements, findings: flaw === null ? [] : [describe(...flaw)] };
-    }
+    if (read === null)
+      return { measurements, findings: [describe(...explainAbsence(source, response))] };
     // A watched version such as "1.10" is no number to chart.
     if (changes === undefined || isNumber || read.unit !== null) {
       const spelling = read.unit === null ? { decimal, isForPeople: isProse(source, run) } : {};
@@ -117,12 +115,10 @@ function readValue(value: ProbedValue, response: Response): ReadValues {
 const isProse = (source: ValueSource, run: Run): boolean =>
   readsMarkup(source) ? source.attribute === undefined : source.word === 'body' && isPage(run);
 
-/** Null if the agent was too busy to time the check, which says nothing about the value. */
 function explainAbsence(
   source: ValueSource,
   { run, markup, isBodyPrivate }: Response,
-): [why: ValueFlaw['why'], seen: string] | null {
-  if (source.subject === 'latency' && !isKnown(run.bounds())) return null;
+): [why: ValueFlaw['why'], seen: string] {
   if (readsContent(source) && isCutOff(run)) return ['cut_off', ''];
   if (readsMarkup(source) && markup === null) return ['failed', 'the agent cannot read HTML'];
   const quote = (): string =>

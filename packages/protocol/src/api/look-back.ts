@@ -19,7 +19,7 @@ export const PastCheck = Strict({
   }),
   status: Nullable(Type.Integer()),
   address: Nullable(Type.String()),
-  /** Null if no probe ran, or its agent was too busy to time it. */
+  /** The longest that the target can have taken. Null if no probe ran. */
   latencyUs: Nullable(Count),
   phases: Nullable(Phases),
   /** Why it failed or has no result. */
@@ -67,6 +67,8 @@ const PeriodBucket = Strict({
   availability: Availability,
   timeouts: Count,
   meanUs: Nullable(Count),
+  /** Without the time that may be the agents' own delay. */
+  leastMeanUs: Nullable(Count),
   regions: Means,
   phases: Means,
   addresses: Means,
@@ -84,6 +86,8 @@ export const MonitorPeriod = Strict({
   basis: Nullable(Type.String()),
   availability: Availability,
   latency: Nullable(LatencySummary),
+  /** The answers of which much time may be the agent's own. */
+  busyChecks: Count,
   regions: Type.Array(
     Strict({
       region: Slug,

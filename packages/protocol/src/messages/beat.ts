@@ -28,7 +28,7 @@ export const Shortage = Strict({
 });
 export type Shortage = Static<typeof Shortage>;
 
-/** The kind of shortage of an agent that is too busy to time its probes. */
+/** The kind of shortage of an agent that is so busy that it delays its probes. */
 export const CPU_SHORTAGE = 'cpu';
 
 /** Whether it warns of a shortage that has not begun. */

@@ -1,11 +1,11 @@
 /** The parts of the API's resources that an assistant needs. Ping URLs and signed envelopes are not among them. */
 import {
   checkKindOf,
-  isMistimed,
-  type MonitorResource,
-  type Result,
+  longestDurationMsOf,
   targetOf,
   warningsOf,
+  type MonitorResource,
+  type Result,
 } from '@trustmonitor/protocol';
 import { stateOf } from '../../platform/input/monitor-filter.ts';
 
@@ -37,7 +37,7 @@ export function summariseMonitor(monitor: MonitorResource) {
 
 export function summariseResult(result: Result) {
   const { region, outcome, failure, response } = result;
-  const durationMs = isMistimed(result) ? null : result.durationMs;
+  const durationMs = longestDurationMsOf(result);
   const { address, status, failedAssertions, bodyExcerpt } = response ?? {};
   const seen = { address, status, failedAssertions, bodyExcerpt };
   return { region, outcome, durationMs, failure, ...seen, warnings: warningsOf(result) };

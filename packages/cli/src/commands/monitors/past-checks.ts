@@ -68,7 +68,7 @@ const COLUMNS: Column<PastCheck>[] = [
   { title: 'TOTAL', cell: ({ latencyUs }) => formatTime(latencyUs) },
   {
     title: 'REASON',
-    cell: ({ reason, latencyUs }) => reason ?? (latencyUs === null ? 'not timed' : ''),
+    cell: ({ reason }) => reason ?? '',
   },
 ];
 

@@ -15,7 +15,7 @@ import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { StoredAnomaly } from '../../platform/store/anomalies.ts';
 import { selectHourLatencies, selectMinuteLatencies } from './baselines-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { RegionRow } from '../../platform/store/rollups/index.ts';
+import { longestOf, type RegionRow } from '../../platform/store/rollups/index.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -110,6 +110,7 @@ export async function loadHours(
 function hourOf(rows: readonly RegionRow[], hour: number): HourlyEstimate[] {
   const days = rows
     .filter(({ atMs }) => (atMs / HOUR_MS) % 24 === hour % 24)
+    .map(longestOf)
     .map((row) => {
       const at = (q: number): number => quantile(row, q) ?? 0;
       const samples = countOf(row);
@@ -133,7 +134,7 @@ const SPREADING = 0.618_033_988_75;
 function latencyOf(row: RegionRow): StoredLatency | null {
   const { atMs } = row;
   const share = ((atMs / MINUTE_MS) * SPREADING) % 1;
-  const latencyUs = quantile(row, Math.max(share, Number.EPSILON));
+  const latencyUs = quantile(longestOf(row), Math.max(share, Number.EPSILON));
   return latencyUs === null ? null : { atMs, region: row.region, latencyUs };
 }
 

@@ -23,12 +23,12 @@ import {
   type ShapeState,
 } from '@trustmonitor/alerting';
 import {
-  checkKindOf,
   anomalyModeOf,
-  uuid7Time,
+  checkKindOf,
   isProbed,
-  isMistimed,
-  latencyUsOf,
+  leastLatencyUsOf,
+  longestLatencyUsOf,
+  uuid7Time,
   type AnomalyKind,
   type Monitor,
   type Uuid7,
@@ -91,13 +91,13 @@ export class AnomalyTracker {
   /** Called by the loop after each commit. */
   observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
     for (const { result, counted } of results) {
-      if (!counted || result.outcome !== 'up' || latencyUsOf(result) <= 0) continue;
+      if (!counted || result.outcome !== 'up' || longestLatencyUsOf(result) <= 0) continue;
       const followed = this.#follow(this.#scheduler.get(result.monitor));
       if (followed === null || followed.checkDigest !== result.check) continue;
       const { round, region, response } = result;
       if (followed.round?.id !== round) followed.round = { id: round, latencies: [], forms: [] };
-      if (!isMistimed(result))
-        followed.round.latencies.push({ region, latencyUs: latencyUsOf(result) });
+      const [latencyUs, longestUs] = [leastLatencyUsOf(result), longestLatencyUsOf(result)];
+      followed.round.latencies.push({ region, latencyUs, longestUs });
       const form = formOf(response);
       if (form !== null) followed.round.forms.push({ region, form });
     }

@@ -1,5 +1,5 @@
 /** The loop's counters since startup. */
-import type { Verdict, Vote } from '@trustmonitor/protocol';
+import { wasAgentBusy, type Verdict, type Vote } from '@trustmonitor/protocol';
 import type { Decisions } from '../rounds/decisions.ts';
 import { Lateness } from './lateness.ts';
 
@@ -12,6 +12,8 @@ export interface LoopStats {
   turns: number;
   batches: number;
   results: number;
+  /** Final results of which much time may be the agent's own. */
+  busyResults: number;
   refusedBatches: number;
   droppedBatches: number;
   lateVotes: number;
@@ -33,6 +35,7 @@ export const emptyStats = (): LoopStats => ({
   turns: 0,
   batches: 0,
   results: 0,
+  busyResults: 0,
   refusedBatches: 0,
   droppedBatches: 0,
   lateVotes: 0,
@@ -59,6 +62,7 @@ export function countTurn(
   for (const { effect } of rounds) stats.rounds[effect.round.verdict] += 1;
   for (const { result, counted } of results) {
     if (counted) stats.votes[result.outcome] += 1;
+    if (result.final && wasAgentBusy(result)) stats.busyResults += 1;
   }
   stats.lateVotes += counts.late;
   stats.foreignVotes += counts.foreign;

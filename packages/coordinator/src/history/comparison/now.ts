@@ -12,6 +12,7 @@ import { countFailures } from '../../platform/store/latency.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   WIDTH_MS,
+  longestOf,
   readStored,
   replaceDue,
   type RegionRow,
@@ -75,7 +76,7 @@ function summarise(row: RegionRow): Figures {
   const [commonest] = Object.entries(countFailures(row)).toSorted(([, a], [, b]) => b - a);
   const why = commonest && { reason: failureWords(commonest[0]) };
   if (row.up === 0) return { state: row.down > 0 ? 'down' : 'unknown', ...why };
-  const latencyUs = Math.round(row.totalUs / Math.max(1, countOf(row)));
+  const latencyUs = Math.round(longestOf(row).totalUs / Math.max(1, countOf(row)));
   return { state: row.slow > 0 ? 'degraded' : 'up', ...(countOf(row) > 0 && { latencyUs }) };
 }
 

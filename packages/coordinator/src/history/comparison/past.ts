@@ -12,6 +12,7 @@ import { startSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   WIDTH_MS,
+  longestOf,
   readStored,
   replaceDue,
   type CoarseLevel,
@@ -37,7 +38,7 @@ export async function compareDay(
   for await (const [monitor, rows] of readLast(db, monitors, 'hour', DAY_MS / HOUR_MS, nowMs)) {
     addToHours(hours, rows);
     for (const [region, own] of byRegion(rows)) {
-      const latencyUs = quantile(addRegions(own), 0.95);
+      const latencyUs = quantile(longestOf(addRegions(own)), 0.95);
       if (latencyUs !== null) figures.set(`${monitor} ${region}`, { latencyUs });
     }
   }

@@ -5,9 +5,12 @@ import {
   HOUR_MS,
   describeFailure,
   describeHttpError,
+  leastLatencyUsOf,
+  longestPhasesOf,
   shownLatencyUsOf,
   uuid7Time,
   type PastCheck,
+  type Phases,
 } from '@trustmonitor/protocol';
 import { startSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -23,6 +26,8 @@ export const MAX_CHECKS = 4_000;
 
 export interface ReadCheck extends Omit<PastCheck, 'at'> {
   readonly atMs: number;
+  /** The other times are the longest that the target can have taken. */
+  readonly least: { readonly latencyUs: number; readonly phases: Phases };
   /** As in the rollups: its time counts towards the monitor's response time. */
   readonly isAnswer: boolean;
   readonly isTimeout: boolean;
@@ -81,7 +86,8 @@ function toChecks(whole: ReportedRound, atMs: number): ReadCheck[] {
       status: response?.status ?? null,
       address: response?.address ?? null,
       latencyUs,
-      phases: latencyUs === null ? null : result.phases,
+      phases: latencyUs === null ? null : longestPhasesOf(result),
+      least: { latencyUs: leastLatencyUsOf(result), phases: result.phases },
       reason:
         failure === null || outcome === 'up'
           ? null

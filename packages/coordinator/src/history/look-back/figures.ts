@@ -1,12 +1,12 @@
 /** Response times of a period or a part of it, from single checks or from rollups. */
 import { PHASE_NAMES } from '@trustmonitor/alerting';
-import type { LatencySummary, PeriodBucket } from '@trustmonitor/protocol';
+import { differMuch, type LatencySummary, type PeriodBucket } from '@trustmonitor/protocol';
 import { countTimeouts } from '../../platform/store/latency.ts';
 import type { RegionRow } from '../../platform/store/rollups/index.ts';
 import { latencyOf } from '../rollups/summary.ts';
-import { addRegions, sum } from '../rollups/sums.ts';
+import { addRegions, countBusy, sum } from '../rollups/sums.ts';
 import type { ReadCheck } from './checks.ts';
-import { meanOf } from './hours.ts';
+import { meanOf, meanOfTimes } from './hours.ts';
 
 /** More lines cannot be told apart. */
 const MAX_ADDRESSES = 12;
@@ -15,6 +15,8 @@ const MAX_ADDRESSES = 12;
 export interface Source<T extends { readonly atMs: number; readonly region: string }> {
   readonly all: readonly T[];
   readonly meanUs: (some: readonly T[]) => number | null;
+  readonly leastMeanUs: (some: readonly T[]) => number | null;
+  readonly busyChecks: (some: readonly T[]) => number;
   readonly latency: (some: readonly T[]) => LatencySummary | null;
   readonly timeouts: (some: readonly T[]) => number;
 }
@@ -30,6 +32,9 @@ const meanOfChecks = (checks: readonly ReadCheck[]) => average(listAnswers(check
 export const fromChecks = (all: readonly ReadCheck[]): Source<ReadCheck> => ({
   all,
   meanUs: meanOfChecks,
+  leastMeanUs: (some) => average(some.flatMap((one) => (one.isAnswer ? one.least.latencyUs : []))),
+  busyChecks: (some) =>
+    sum(some, (one) => Number(one.isAnswer && differMuch(one.least.latencyUs, one.latencyUs ?? 0))),
   latency(some) {
     const sorted = listAnswers(some).toSorted((a, b) => a - b);
     const [count, meanUs] = [sorted.length, average(sorted)];
@@ -44,6 +49,8 @@ export const fromChecks = (all: readonly ReadCheck[]): Source<ReadCheck> => ({
 export const fromRollups = (all: readonly RegionRow[]): Source<RegionRow> => ({
   all,
   meanUs: meanOf,
+  leastMeanUs: meanOfTimes,
+  busyChecks: countBusy,
   latency: (some) => latencyOf(addRegions(some)).latency,
   timeouts: (some) => sum(some, ({ failures }) => countTimeouts(failures)),
 });

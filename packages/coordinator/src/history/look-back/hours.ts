@@ -13,7 +13,9 @@ import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   WIDTH_MS,
+  longestOf,
   readRows,
+  type Latencies,
   type Level,
   type RegionRow,
 } from '../../platform/store/rollups/index.ts';
@@ -45,7 +47,11 @@ export async function readRegionRows(
   return (await readRows(db, stretch)).regions;
 }
 
-export function meanOf(rows: readonly RegionRow[]): number | null {
+export const meanOf = (rows: readonly RegionRow[]): number | null =>
+  meanOfTimes(rows.map(longestOf));
+
+/** Of rows themselves, it is the mean of the least times. */
+export function meanOfTimes(rows: readonly Latencies[]): number | null {
   const [count, totalUs] = [sum(rows, countOf), sum(rows, (row) => row.totalUs)];
   return count === 0 || totalUs === 0 ? null : Math.round(totalUs / count);
 }
@@ -59,6 +65,7 @@ export function sumRegions(rows: readonly RegionRow[], stepMs: number): RegionSu
     up: sum(own, ({ up }) => up),
     down: sum(own, ({ down }) => down),
     meanUs: meanOf(own),
+    leastMeanUs: meanOfTimes(own),
   }));
 }
 

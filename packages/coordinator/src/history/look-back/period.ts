@@ -167,9 +167,9 @@ interface Parts {
 }
 
 async function sumUp<T extends { readonly atMs: number; readonly region: string }>(
-  { all, meanUs, latency, timeouts }: Source<T>,
+  { all, meanUs, leastMeanUs, busyChecks, latency, timeouts }: Source<T>,
   { span, stepMs, startsMs, measure, checks, addresses }: Parts,
-): Promise<Pick<MonitorPeriod, 'latency' | 'regions' | 'buckets'>> {
+): Promise<Pick<MonitorPeriod, 'latency' | 'busyChecks' | 'regions' | 'buckets'>> {
   const startOf = ({ atMs }: { readonly atMs: number }): number => floorTo(atMs, stepMs);
   const [byStart, checksByStart] = [Map.groupBy(all, startOf), Map.groupBy(checks, startOf)];
   const buckets = await mapInSlices(startsMs, (atMs) => {
@@ -180,6 +180,7 @@ async function sumUp<T extends { readonly atMs: number; readonly region: string 
       availability: showAvailability(measure.quorum(part)),
       timeouts: timeouts(own),
       meanUs: meanUs(own),
+      leastMeanUs: leastMeanUs(own),
       regions: meansBy(own, ({ region }) => region, meanUs),
       ...splitChecks(single, addresses),
     };
@@ -195,5 +196,5 @@ async function sumUp<T extends { readonly atMs: number; readonly region: string 
       return { region, uptime: null, downMs, ...figures };
     return { region, uptime, downMs, ...qualifiers, ...figures };
   });
-  return { latency: latency(all), regions, buckets };
+  return { latency: latency(all), busyChecks: busyChecks(all), regions, buckets };
 }

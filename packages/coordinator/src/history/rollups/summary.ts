@@ -3,7 +3,12 @@ import { countOf, quantile } from '@trustmonitor/alerting';
 import type { Availability } from '@trustmonitor/evidence';
 import type { QuorumHistory, RegionHistory, Qualifiers } from '@trustmonitor/protocol';
 import { countFailures, countTimeouts } from '../../platform/store/latency.ts';
-import type { RegionRow, RegionSums, Rollups } from '../../platform/store/rollups/index.ts';
+import {
+  longestOf,
+  type RegionRow,
+  type RegionSums,
+  type Rollups,
+} from '../../platform/store/rollups/index.ts';
 import { addRegions, byVerdict, sum } from './sums.ts';
 
 /** Counts and latencies from the rollups, and times from the timeline. */
@@ -60,13 +65,14 @@ export function quorumHistory(
 export function latencyOf(
   sums: Omit<RegionSums, 'region'>,
 ): Pick<RegionHistory, 'latency' | 'timeouts'> {
-  const [count, timeouts] = [countOf(sums), countTimeouts(sums.failures)];
-  const at = (q: number) => quantile(sums, q, count) ?? 0;
-  const meanUs = Math.round(sums.totalUs / count);
+  const times = longestOf(sums);
+  const [count, timeouts] = [countOf(times), countTimeouts(sums.failures)];
+  const at = (q: number) => quantile(times, q, count) ?? 0;
+  const meanUs = Math.round(times.totalUs / count);
   return {
     // Heartbeats and composites probe nothing, so their results take no time.
     latency:
-      count === 0 || sums.totalUs === 0
+      count === 0 || times.totalUs === 0
         ? null
         : { count, meanUs, p50Us: at(0.5), p95Us: at(0.95), p99Us: at(0.99) },
     ...(timeouts > 0 && { timeouts }),

@@ -3,15 +3,19 @@ import { histogramOf, mergeHistograms } from '@trustmonitor/alerting';
 import {
   DAY_MS,
   isValuesResult,
-  latencyUsOf,
+  leastLatencyUsOf,
+  longestLatencyUsOf,
+  wasAgentBusy,
   type Measurement,
   type Result,
   type Verdict,
 } from '@trustmonitor/protocol';
-import { failureClassOf, hasLatency } from '../../platform/store/latency.ts';
+import { hasLatency } from '../../platform/store/latency.ts';
 import {
   buildVerdictRow,
+  longestOf,
   type FilledBucket,
+  type Latencies,
   type MinuteSums,
   type RegionSums,
   type StoredFigure,
@@ -19,7 +23,7 @@ import {
 import { listResults, type WholeRound } from '../../platform/store/rounds/index.ts';
 
 /** An agent may sign any duration. A day's sum must fit a `bigint`, or it would stop all rollups and packing. */
-const LONGEST_US = 30 * DAY_MS * 1_000;
+const MAX_US = 30 * DAY_MS * 1_000;
 
 interface Seen {
   readonly result: Result;
@@ -50,13 +54,10 @@ export function sumMinute(rounds: readonly WholeRound[]): MinuteSums {
 
 function sumRegion(region: string, seen: readonly Seen[]): RegionSums {
   const results = seen.map(({ result }) => result);
-  const latenciesUs = results
-    .filter(hasLatency)
-    .map((result) => Math.min(latencyUsOf(result), LONGEST_US));
-  const failures = results
-    .map(failureClassOf)
-    .map((name) => (name === null ? null : { [name]: 1 }));
-  const { buckets, counts } = histogramOf(latenciesUs);
+  const answers = results.filter(hasLatency);
+  const least = sumLatencies(answers.map(leastLatencyUsOf));
+  const longest = sumLatencies(answers.map(longestLatencyUsOf));
+  const failures = results.map(({ failure }) => failure && { [failure.class]: 1 });
   return {
     region,
     up: count(results, ({ outcome }) => outcome === 'up'),
@@ -64,12 +65,23 @@ function sumRegion(region: string, seen: readonly Seen[]): RegionSums {
     abstain: count(results, ({ outcome }) => outcome === 'abstain'),
     slow: count(seen, ({ isSlow }) => isSlow),
     failures: addByName(failures, (a, b) => a + b),
-    totalUs: sum(latenciesUs, (us) => us),
-    buckets,
-    counts,
+    ...least,
+    ...(longest.totalUs > least.totalUs && {
+      longest: { ...longest, busy: count(answers, wasAgentBusy) },
+    }),
     measurements: sumMeasurements(seen.flatMap(listMeasurements)),
   };
 }
+
+function sumLatencies(signedUs: readonly number[]): Latencies {
+  const latenciesUs = signedUs.map((us) => Math.min(us, MAX_US));
+  return { totalUs: sum(latenciesUs, (us) => us), ...histogramOf(latenciesUs) };
+}
+
+const addLatencies = (all: readonly Latencies[]): Latencies => ({
+  totalUs: sum(all, (one) => one.totalUs),
+  ...mergeHistograms(all),
+});
 
 /** A value yields to a measurement of the check that has its name, and perhaps another unit. */
 function listMeasurements({ result, values }: Seen): Measurement[] {
@@ -111,14 +123,20 @@ export function addRegions(rows: readonly RegionSums[]): Omit<RegionSums, 'regio
       rows.map((row) => row.failures),
       (a, b) => a + b,
     ),
-    totalUs: sum(rows, (row) => row.totalUs),
-    ...mergeHistograms(rows),
+    ...addLatencies(rows),
+    ...(rows.some(({ longest }) => longest !== undefined) && {
+      longest: { ...addLatencies(rows.map(longestOf)), busy: countBusy(rows) },
+    }),
     measurements: addByName(
       rows.map((row) => row.measurements),
       addFigures,
     ),
   };
 }
+
+/** The answers of which much time may be the agent's own. */
+export const countBusy = (rows: readonly RegionSums[]): number =>
+  sum(rows, ({ longest }) => longest?.busy ?? 0);
 
 /** Null if there is no name. */
 function addByName<T>(

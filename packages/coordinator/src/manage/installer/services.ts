@@ -25,6 +25,9 @@ Environment="NODE_EXTRA_CA_CERTS=@SETTINGS@/ca.pem"
 # glibc then returns freed memory to the system.
 Environment=MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=16384
 LimitNOFILE=65536
+# An agent that waits for a core reports longer times. It raises its own priority within this limit.
+LimitNICE=-5
+CPUWeight=300
 `;
 
 /** Mirrors deploy/systemd/trustmonitor-agent.service, which explains each setting. */

@@ -2,7 +2,7 @@
 import {
   HOUR_MS,
   MINUTE_MS,
-  latencyUsOf,
+  leastLatencyUsOf,
   parseDuration,
   traceIdOf,
   warningsOf,
@@ -99,7 +99,7 @@ const CHOOSE: Record<Symptom['shows'], (attempts: readonly Result[]) => Result |
   slow: (all) =>
     all
       .filter(({ outcome }) => outcome === 'up')
-      .toSorted((a, b) => latencyUsOf(a) - latencyUsOf(b))
+      .toSorted((a, b) => leastLatencyUsOf(a) - leastLatencyUsOf(b))
       .at(-1),
   any: (all) => all.findLast((one) => warningsOf(one).length > 0) ?? all.at(-1),
 };

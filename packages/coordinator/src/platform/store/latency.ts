@@ -1,13 +1,8 @@
 /**
  * Which results have a latency. Every answer has one, also a wrong or slow one. A timeout is counted separately,
- * because its duration is a setting. A refused connection is neither, nor is an answer that its agent was too busy to time.
+ * because its duration is a setting. A refused connection is neither.
  */
-import {
-  FAILURE_CLASSES,
-  isMistimed,
-  type FailureClass,
-  type Result,
-} from '@trustmonitor/protocol';
+import { FAILURE_CLASSES, type FailureClass, type Result } from '@trustmonitor/protocol';
 
 export const TIMEOUTS: readonly FailureClass[] = ['dns_timeout', 'connect_timeout', 'read_timeout'];
 
@@ -18,17 +13,11 @@ const FAILED_ANSWERS = new Set([
   ...(['body_too_large', 'too_many_redirects'] satisfies FailureClass[]),
 ]);
 
-const hasAnswer = ({ outcome, failure }: Result): boolean =>
+export const hasLatency = ({ outcome, failure }: Result): boolean =>
   outcome === 'up' || (outcome === 'down' && FAILED_ANSWERS.has(failure?.class ?? ''));
 
-export const hasLatency = (result: Result): boolean => hasAnswer(result) && !isMistimed(result);
-
+/** Rollups of 0.11.0 also count under this class the answers of a busy agent, and have no time for those. */
 const UNTIMED: FailureClass = 'agent_overloaded';
-
-/** What a rollup counts a result as among its failures. In a row without failures, every `up` has a latency. */
-export function failureClassOf(result: Result): string | null {
-  return result.failure?.class ?? (hasAnswer(result) && isMistimed(result) ? UNTIMED : null);
-}
 
 interface Counts {
   readonly down: number;

@@ -6,7 +6,7 @@ import { textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 import type { Regional } from '@trustmonitor/quorum';
 import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
-import { readStored, selectNewestMinutes, type RegionRow } from './rollups/index.ts';
+import { longestOf, readStored, selectNewestMinutes, type RegionRow } from './rollups/index.ts';
 import { SELECTABLE, type TeamMonitor } from './selectable-table.ts';
 import { ADDRESS, CHECK_TYPE } from './check-columns.ts';
 
@@ -218,7 +218,7 @@ export async function selectLatencies(
     const lastMs = Math.max(...answered.map(({ atMs }) => atMs));
     const last = answered.filter(({ atMs }) => atMs === lastMs);
     const answers = last.reduce((sum, row) => sum + countOf(row), 0);
-    const totalUs = last.reduce((sum, row) => sum + row.totalUs, 0);
+    const totalUs = last.reduce((sum, row) => sum + longestOf(row).totalUs, 0);
     // Heartbeats and composites probe nothing, so their results take no time.
     if (answers > 0) latencies.set(monitor, totalUs === 0 ? null : totalUs / answers);
   };

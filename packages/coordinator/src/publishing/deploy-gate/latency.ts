@@ -1,6 +1,6 @@
 /** The latencies that the gate judges. */
 import { histogramOf, mergeHistograms, type Histogram } from '@trustmonitor/alerting';
-import { HOUR_MS, latencyUsOf } from '@trustmonitor/protocol';
+import { HOUR_MS, leastLatencyUsOf } from '@trustmonitor/protocol';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasLatency } from '../../platform/store/latency.ts';
@@ -34,7 +34,7 @@ export async function selectLatencyDelta(
       .flatMap(listFinalResults)
       .flatMap(({ result }) => (hasLatency(result) ? result : []));
     for (const { monitor } of answers) sampled.add(monitor);
-    all = mergeHistograms([all, histogramOf(answers.map(latencyUsOf))]);
+    all = mergeHistograms([all, histogramOf(answers.map(leastLatencyUsOf))]);
     const stretches = olderHours.map(({ monitor, at }) => {
       const fromMs = Math.max(at.getTime(), since.getTime());
       return { monitor, level: 'minute' as const, fromMs, toMs: at.getTime() + HOUR_MS };

@@ -100,13 +100,10 @@ function statusOf({ stored, isInMaintenance }: KumaMonitor): number {
   return !isWaiting && (verdict === 'up' || verdict === 'degraded') ? STATUS.up : STATUS.pending;
 }
 
-/** Null if the target answered, but no agent could time it. */
-function latencyMs({ stored, seen }: KumaMonitor): number | null {
+function latencyMs({ stored, seen }: KumaMonitor): number {
   if (stored.verdict === 'down' || !isProbed(stored.definition.check)) return -1;
-  const passed = seen.filter(({ outcome }) => outcome === 'up');
-  if (passed.length === 0) return -1;
-  const us = newest(passed.filter(({ phases }) => phases !== null))?.phases?.totalUs;
-  return us === undefined ? null : Math.round(us / 1_000);
+  const passed = newest(seen.filter(({ outcome }) => outcome === 'up'));
+  return passed === undefined ? -1 : Math.round(passed.phases.totalUs / 1_000);
 }
 
 const withCertificate = ({ seen }: KumaMonitor): Seen | undefined =>

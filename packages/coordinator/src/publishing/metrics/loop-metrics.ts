@@ -19,6 +19,11 @@ export function loopFamilies(stats: LoopStats): Family[] {
     ),
     counter('trustmonitor_results_total', 'Results stored.', stats.results),
     counter(
+      'trustmonitor_results_busy_total',
+      'Checks whose agent was busy, so that their response time may be much too long.',
+      stats.busyResults,
+    ),
+    counter(
       'trustmonitor_batches_total',
       'Batches received, by outcome.',
       byLabel('outcome', {

@@ -1,7 +1,7 @@
 /** A bounded cache of the latest result per monitor and region. */
 import {
-  isMistimed,
   isValuesResult,
+  longestPhasesOf,
   parseTimestamp,
   uuid7Time,
   type Measurement,
@@ -11,8 +11,8 @@ import type { ResultRow } from '../../platform/store/rounds/index.ts';
 
 /** The fields of a result that metrics use. Durations are in microseconds, null if absent. */
 export interface Seen extends Pick<Result, 'round' | 'outcome'> {
-  /** Null if the agent was too busy to time the probe. */
-  readonly phases: Result['phases'] | null;
+  /** The longest that the target can have taken. */
+  readonly phases: Result['phases'];
   readonly failure: string | null;
   readonly status: number | null;
   readonly family: 4 | 6 | null;
@@ -89,7 +89,7 @@ export class NewestResults {
 }
 
 function seenIn(result: Result): Seen {
-  const { round, outcome, failure, phases, response } = result;
+  const { round, outcome, failure, response } = result;
   const expiries = (response?.certificates ?? []).map(({ notAfter }) => parseTimestamp(notAfter));
   const seenAt = uuid7Time(round);
   // Expired certificates may be sent, but are not part of a verified chain.
@@ -97,7 +97,7 @@ function seenIn(result: Result): Seen {
   return {
     round,
     outcome,
-    phases: isMistimed(result) ? null : phases,
+    phases: longestPhasesOf(result),
     failure: failure?.class ?? null,
     status: response?.status ?? null,
     family: response?.family ?? null,

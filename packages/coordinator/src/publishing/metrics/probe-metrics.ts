@@ -33,8 +33,8 @@ const FAMILIES: readonly ProbeFamily[] = [
   },
   {
     name: 'probe_duration_seconds',
-    help: 'How long the newest probe took; absent if its agent was too busy to time it.',
-    read: ({ phases }) => seconds(phases?.totalUs),
+    help: 'How long the newest probe took.',
+    read: ({ phases }) => seconds(phases.totalUs),
   },
   {
     name: 'probe_failure_info',
@@ -44,7 +44,7 @@ const FAMILIES: readonly ProbeFamily[] = [
   {
     name: 'probe_dns_lookup_time_seconds',
     help: 'How long the name took to resolve.',
-    read: ({ phases }) => seconds(phases?.resolveUs),
+    read: ({ phases }) => seconds(phases.resolveUs),
   },
   {
     name: 'probe_ip_protocol',
@@ -62,11 +62,11 @@ const FAMILIES: readonly ProbeFamily[] = [
     only: 'http',
     help: 'Duration of the HTTP request by phase; phases that were not reached are absent.',
     read: ({ phases }) => [
-      phase('resolve', phases?.resolveUs),
-      phase('connect', phases?.connectUs),
-      phase('tls', phases?.tlsUs),
-      phase('processing', phases?.processingUs),
-      phase('transfer', phases?.transferUs),
+      phase('resolve', phases.resolveUs),
+      phase('connect', phases.connectUs),
+      phase('tls', phases.tlsUs),
+      phase('processing', phases.processingUs),
+      phase('transfer', phases.transferUs),
     ],
   },
   {
@@ -104,9 +104,9 @@ const FAMILIES: readonly ProbeFamily[] = [
     only: 'dns',
     help: 'Duration of the DNS request by phase; phases that were not reached are absent.',
     read: ({ phases }) => [
-      phase('resolve', phases?.resolveUs),
-      phase('connect', phases?.connectUs),
-      phase('request', phases?.processingUs),
+      phase('resolve', phases.resolveUs),
+      phase('connect', phases.connectUs),
+      phase('request', phases.processingUs),
     ],
   },
   {
@@ -114,7 +114,7 @@ const FAMILIES: readonly ProbeFamily[] = [
     only: 'icmp',
     help: 'Duration of the ICMP request by phase; rtt is the mean of the packets that came back.',
     read: ({ phases, pingMeanUs }) => [
-      phase('resolve', phases?.resolveUs),
+      phase('resolve', phases.resolveUs),
       phase('rtt', pingMeanUs),
     ],
   },

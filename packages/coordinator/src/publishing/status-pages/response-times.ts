@@ -2,7 +2,7 @@
 import { countOf, mergeHistograms, quantile, type Histogram } from '@trustmonitor/alerting';
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { readRows, readStored, replaceDue } from '../../platform/store/rollups/index.ts';
+import { longestOf, readRows, readStored, replaceDue } from '../../platform/store/rollups/index.ts';
 
 export const HOURS = 24;
 /** Whole days would add too much to a shorter period. */
@@ -35,7 +35,7 @@ export async function selectResponseTimes(
     const answered = regions.filter((row) => countOf(row) > 0 && row.atMs >= firstMs);
     for (const [hourMs, rows] of Map.groupBy(answered, ({ atMs }) => atMs - (atMs % HOUR_MS))) {
       const hours = hoursOf.get(monitor) ?? new Map<number, Histogram>();
-      hoursOf.set(monitor, hours.set(hourMs, mergeHistograms(rows)));
+      hoursOf.set(monitor, hours.set(hourMs, mergeHistograms(rows.map(longestOf))));
     }
   }
   return new Map(
@@ -69,7 +69,8 @@ export async function selectMedianUs(
   );
   if (fromMs >= nowMs) return null;
   const { regions } = await readRows(db, { monitor, level, fromMs, toMs: nowMs });
+  const times = regions.map(longestOf);
   // Heartbeats and composites probe nothing, so their results take no time.
-  if (regions.every(({ totalUs }) => totalUs === 0)) return null;
-  return quantile(mergeHistograms(regions), 0.5);
+  if (times.every(({ totalUs }) => totalUs === 0)) return null;
+  return quantile(mergeHistograms(times), 0.5);
 }

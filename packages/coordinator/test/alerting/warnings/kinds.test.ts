@@ -173,13 +173,12 @@ test('a line of `warn` ignores one bad answer, and is one warning whatever its v
   expect(shop.play(2, {})).toEqual(['resolved']);
 });
 
-test('a line of `warn` about latency ignores what an agent was too busy to time', () => {
+test('a line of `warn` about latency, which judges the least time, counts on a busy agent too', () => {
   const shop = watch('warn', { warn: ['latency < 500ms'] });
   const detail = 'expected latency < 500ms, but the latency was 600ms';
   const warnings = [{ code: 'warn_failed', detail }];
-  const selfCheck = { canaries: null, loopDelayUs: 400_000, queued: 0 };
-  expect(shop.play(20, { warnings, selfCheck })).toEqual([]);
-  expect(shop.play(20, { warnings })).toHaveLength(1);
+  const findings = [{ code: 'mistimed', detail: '', values: { us: ['400000'] } }];
+  expect(shop.play(20, { warnings, findings })).toHaveLength(1);
 });
 
 test('a rate limit that lets some checks through is one warning', () => {

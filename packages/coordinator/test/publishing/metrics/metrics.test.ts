@@ -53,16 +53,18 @@ const seenOverTls: NonNullable<Result['response']> = {
 };
 
 describe('a monitor’s metrics', () => {
-  test('have no times of a probe that its agent was too busy to time', async () => {
-    network.behave('stalled', (job, agent) => {
-      const result = agent.resultOf(job);
-      return [{ ...result, selfCheck: { ...result.selfCheck, loopDelayUs: 200_000 } }];
-    });
+  test('have the longest times of a busy agent’s probe, and count it', async () => {
+    const findings = [{ code: 'mistimed', detail: '', values: { us: ['200000 0 0 0 200000 0'] } }];
+    network.behave('stalled', (job, agent) => [
+      { ...agent.resultOf(job), v: 2, warnings: [], timeoutMs: 1_000, findings },
+    ]);
     await network.api.create('stalled');
     const eu = 'monitor="stalled",region="eu"';
-    await reads(`probe_success{${eu}}`, 1);
-    expect(await read(`probe_duration_seconds{${eu}}`)).toBeNull();
-    expect(await read(`probe_http_duration_seconds{${eu},phase="processing"}`)).toBeNull();
+    await reads(`probe_duration_seconds{${eu}}`, 0.212);
+    expect(await read(`probe_http_duration_seconds{${eu},phase="processing"}`)).toBeGreaterThan(
+      0.2,
+    );
+    await expect.poll(() => read('trustmonitor_results_busy_total')).toBeGreaterThan(0);
   });
 
   test('show each region’s latest probe, as blackbox_exporter does', async () => {

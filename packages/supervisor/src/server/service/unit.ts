@@ -14,6 +14,8 @@ CacheDirectory=trustmonitor-server
 AmbientCapabilities=${capabilities}
 CapabilityBoundingSet=${capabilities}
 LimitNOFILE=65536
+# Its agent raises its own priority within this limit.
+LimitNICE=-5
 NoNewPrivileges=yes
 ProtectSystem=strict
 ProtectHome=yes

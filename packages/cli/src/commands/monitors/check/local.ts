@@ -132,7 +132,7 @@ function toResult(
     steps,
     findings: _findings,
     bounds: _bounds,
-    mistimedSteps: _mistimedSteps,
+    stepBounds: _stepBounds,
     measurements,
     clues: _clues,
     capture: _capture,

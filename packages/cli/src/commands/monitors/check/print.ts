@@ -1,10 +1,11 @@
 /** Renders the events of a one-off check. */
 import {
-  isMistimed,
   listShownSteps,
   listValueProblems,
+  longestPhasesOf,
   showValues,
   warningsOf,
+  wasAgentBusy,
   type CheckEvent,
   type Phases,
   type Result,
@@ -65,10 +66,11 @@ export class CheckPrinter {
     if (vote !== null) this.#reported.push(event);
     const word = vote ?? 'retry';
     const colour = vote === null ? 'yellow' : COLOUR_OF_VOTE[vote];
-    const timed = isMistimed(result) ? null : result.phases;
-    const seen = `${timeColumn(timed)}  ${describeResult(result)}`;
+    const timed = longestPhasesOf(result);
+    const remark = wasAgentBusy(result) ? ' (the agent was busy)' : '';
+    const seen = `${timeColumn(timed)}  ${describeResult(result)}${remark}`;
     const line = `${region.padEnd(this.#width)}  ${this.#paint(colour, word.padEnd(7))}  ${printable(seen)}`;
-    const phases = this.#hasTiming && timed !== null ? waterfall(timed, this.#paint) : [];
+    const phases = this.#hasTiming ? waterfall(timed, this.#paint) : [];
     const warnings = warningsOf(result).map(
       (warning) => `  ${this.#paint('yellow', printable(warningText(warning)))}`,
     );
@@ -159,6 +161,4 @@ function waterfall(phases: Phases, paint: Paint): string[] {
   });
 }
 
-/** Null if the agent was too busy to time the check. */
-const timeColumn = (phases: Phases | null): string =>
-  (phases === null ? 'not timed' : milliseconds(phases.totalUs)).padStart(9);
+const timeColumn = ({ totalUs }: Phases): string => milliseconds(totalUs).padStart(9);

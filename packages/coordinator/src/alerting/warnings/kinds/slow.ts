@@ -2,8 +2,8 @@
 import {
   decodeType,
   formatDuration,
-  isMistimed,
   warningsOf,
+  wasAgentBusy,
   type Phases,
   type Result,
 } from '@trustmonitor/protocol';
@@ -62,4 +62,4 @@ function namePhase(slow: readonly Result[]): string {
 }
 
 const describeTime = (result: Result): string =>
-  `${isMistimed(result) ? 'at least ' : ''}${result.durationMs} ms`;
+  `${wasAgentBusy(result) ? 'at least ' : ''}${result.durationMs} ms`;

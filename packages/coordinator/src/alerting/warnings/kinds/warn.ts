@@ -1,5 +1,5 @@
 /** A line of the monitor's `warn` fails, or a value is beyond a limit. Each has its own warning. */
-import { isMistimed, warningsOf } from '@trustmonitor/protocol';
+import { warningsOf } from '@trustmonitor/protocol';
 import type { WarningDetails } from '../kind.ts';
 import { lastingAcrossRestarts } from '../lasting.ts';
 import { findBreaches } from '../values/limits.ts';
@@ -11,8 +11,6 @@ export const WARN = lastingAcrossRestarts({
     const { monitor, results } = seen;
     const answers = results.filter(({ final, outcome }) => final && outcome === 'up');
     if (answers.length === 0) return undefined;
-    const judgesTime = monitor.warn?.some(({ subject }) => subject === 'latency') === true;
-    if (judgesTime && answers.some(isMistimed)) return undefined;
     const problems = new Map<string, WarningDetails>();
     for (const result of answers) {
       for (const { code, detail } of warningsOf(result)) {

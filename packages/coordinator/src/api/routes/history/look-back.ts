@@ -119,6 +119,12 @@ async function findCause(db: Queryable, monitor: string, fromMs: number, toMs: n
   return another === undefined ? (only?.summary.explanation?.cause ?? null) : null;
 }
 
-function showCheck({ atMs, isAnswer: _answer, isTimeout: _timeout, ...check }: ReadCheck) {
+function showCheck({
+  atMs,
+  least: _least,
+  isAnswer: _answer,
+  isTimeout: _timeout,
+  ...check
+}: ReadCheck) {
   return { ...check, at: formatTimestamp(atMs) };
 }

@@ -10,9 +10,9 @@ export {
 } from './queue-table.ts';
 export { selectRoundsByDay } from './read-table.ts';
 export { readRows, readStored, replaceDue, sumLatencies } from './read.ts';
-export { buildVerdictRow, VERDICTS, WIDTH_MS } from './rollup-rows.ts';
+export { buildVerdictRow, longestOf, VERDICTS, WIDTH_MS } from './rollup-rows.ts';
 export type { CoarseLevel, Level, RegionRow, RegionSums, Rollups } from './rollup-rows.ts';
-export type { StoredFigure, Stretch } from './rollup-rows.ts';
+export type { Latencies, StoredFigure, Stretch } from './rollup-rows.ts';
 export { HOURS_IN_ROWS_MS, ROLLUP_PARTITIONS, type FilledBucket } from './rollups-table.ts';
 export { deleteRollupBlocks, packParts, replaceRows } from './rollups-table.ts';
 export { selectOldestInRows, selectParts } from './rollups-table.ts';

@@ -5,12 +5,14 @@
  * index entry of a monitor's own. A monitor's text in that row has these lines, with tabs between the fields:
  *
  *     the number of rounds with each verdict
- *     for each region: its name, up, down, abstain, slow, total latency, failures, buckets, counts, measurements
+ *     for each region: its name, up, down, abstain, slow, total latency, failures, buckets, counts, measurements,
+ *     and the longest times if there are any
  *
  * The hour's row in `rollup_due` names the sheet. Without that row, nobody reads the monitor's texts.
  */
 import type { Verdict } from '@trustmonitor/protocol';
 import { plainArray } from '../arrays.ts';
+import { formatLongest, parseLongest } from './longest.ts';
 import {
   buildVerdictRow,
   VERDICTS,
@@ -29,6 +31,7 @@ export function formatMinute({ verdicts, regions }: MinuteSums): string {
     ...[one.region, one.up, one.down, one.abstain, one.slow, one.totalUs],
     ...[toJson(one.failures), plainArray(one.buckets), plainArray(one.counts)],
     toJson(one.measurements),
+    ...(one.longest === undefined ? [] : [formatLongest(one.longest)]),
   ]);
   const counts = VERDICTS.map((verdict) => verdicts[verdict]);
   return [counts, ...lines].map((fields) => fields.join('\t')).join('\n');
@@ -55,6 +58,7 @@ export function parseRegions(atMs: number, text: string): RegionRow[] {
       buckets: fromArray(lists[1]),
       counts: fromArray(lists[2]),
       measurements: fromJson(lists[3]),
+      ...parseLongest(lists[4]),
     };
   });
 }

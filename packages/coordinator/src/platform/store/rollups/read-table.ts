@@ -37,7 +37,8 @@ export async function selectStored(
        'regions', (select json_agg(r) from (
          select date_part('epoch', at) * 1000 as "atMs", region, up, down, abstain, slow, failures, total_us as "totalUs",
                 case when histogram is null then buckets end as buckets,
-                case when histogram is null then counts end as counts, measurements, encode(histogram, 'hex') as histogram
+                case when histogram is null then counts end as counts, measurements, longest,
+                encode(histogram, 'hex') as histogram
            from region where $7 and level = $6 and monitor = w.monitor
             and at >= w.lo and at < w.hi and at >= $4 and at < $5) as r),
        'verdicts', (select json_agg(v) from (
@@ -47,7 +48,7 @@ export async function selectStored(
             and at >= w.lo and at < w.hi and at >= $4 and at < $5) as v),
        'regionBlocks', (select json_agg(r) from (
          select date_part('epoch', at) * 1000 as "atMs", slots, regions, up, down, abstain, slow, failures, total_us,
-                first_buckets, array(select encode(unnest(histograms), 'hex')) as histograms, large_counts, measurements
+                first_buckets, array(select encode(unnest(histograms), 'hex')) as histograms, large_counts, measurements, longest
            from block where $7 and monitor = w.monitor and at > w.lo - width and at < w.hi) as r),
        'verdictBlocks', (select json_agg(v) from (
          select date_part('epoch', at) * 1000 as "atMs", verdict_slots as slots, v_up, v_degraded, v_partial, v_down,
@@ -89,8 +90,8 @@ export async function selectLatencyTotals(
 ): Promise<LatencyTotals[]> {
   const { rows } = await db.query<LatencyTotals>(
     `with region as not materialized (
-       select text 'hour' as level, monitor, at, up, down, failures, total_us, buckets, counts from rollup_hour
-       union all select text 'day', monitor, at, up, down, failures, total_us, buckets, counts from rollup_day),
+       select text 'hour' as level, monitor, at, up, down, failures, total_us, buckets, counts, longest from rollup_hour
+       union all select text 'day', monitor, at, up, down, failures, total_us, buckets, counts, longest from rollup_day),
      block as not materialized (
        select *, case $6 when 'minute' then interval '1 hour' else interval '24 hours' end as width,
               case $6 when 'minute' then interval '1 minute' else interval '1 hour' end as step
@@ -99,10 +100,11 @@ export async function selectLatencyTotals(
        from unnest($1::text[], $2::timestamptz[], $3::timestamptz[], $7::int[]) with ordinality as w (monitor, lo, hi, bucket, n),
        lateral (
          with unpacked as (
-           select at, up, down, failures, total_us, buckets, counts from region
+           select at, up, down, failures, total_us, buckets, counts, longest from region
             where level = $6 and monitor = w.monitor and at >= w.lo and at < w.hi and at >= $4 and at < $5
            union all
-           select s.at, field[2]::int, field[3]::int, nullif(field[7], '')::jsonb, field[6]::bigint, field[8]::smallint[], field[9]::int[]
+           select s.at, field[2]::int, field[3]::int, nullif(field[7], '')::jsonb, field[6]::bigint, field[8]::smallint[], field[9]::int[],
+                  field[11]
              from rollup_due d, lateral (select at, sums ->> d.monitor as text from minute_sheet
                                           where sheet = d.sheet and at >= w.lo and at < w.hi offset 0) as s,
                   unnest((string_to_array(s.text, chr(10)))[2:]) as line, string_to_array(line, chr(9)) as field
@@ -112,14 +114,15 @@ export async function selectLatencyTotals(
            select *, null::smallint as first, null::bytea as bytes from unpacked
            union all
            select b.at + slot * step, u.up, u.down, u.failures, u.total_us, translate(large ->> 0, '[]', '{}')::smallint[],
-                  translate(large ->> 1, '[]', '{}')::int[], first, bytes
-             from block b, unnest(slots, up, down, failures, total_us, large_counts, first_buckets, histograms)
-                             as u (slot, up, down, failures, total_us, large, first, bytes)
+                  translate(large ->> 1, '[]', '{}')::int[], u.longest, first, bytes
+             from block b, unnest(slots, up, down, failures, total_us, large_counts, first_buckets, histograms, longest)
+                             as u (slot, up, down, failures, total_us, large, first, bytes, longest)
             where monitor = w.monitor and b.at > w.lo - width and b.at < w.hi
               and b.at + slot * step >= w.lo and b.at + slot * step < w.hi
               and b.at + slot * step not in (select at from unpacked))
          select coalesce(sum(case when down > 0 or failures is not null then h.answers else up end), 0)::float8 as answers,
-                coalesce(sum(total_us), 0)::float8 as "totalUs", coalesce(sum(timeouts), 0)::float8 as timeouts,
+                coalesce(sum(coalesce(split_part(longest, ' ', 2)::bigint, total_us)), 0)::float8 as "totalUs",
+                coalesce(sum(timeouts), 0)::float8 as timeouts,
                 (coalesce(sum(h.slow), 0) + coalesce(sum(timeouts), 0))::float8 as slow,
                 count(distinct at) filter (where h.slow > 0 or timeouts > 0)::float8 as "slowRows"
            from part,

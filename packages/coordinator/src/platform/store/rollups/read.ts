@@ -8,6 +8,7 @@ import { outsideOf, type Span } from '@trustmonitor/evidence';
 import { partsOf } from '../../runtime/parts.ts';
 import { startSlices } from '../../runtime/yield.ts';
 import type { Queryable } from '../database.ts';
+import { parseLongest } from './longest.ts';
 import { parseRegions, parseVerdicts } from './minute-sheet.ts';
 import { unpackHistogram } from './packed-histogram.ts';
 import { selectDue, selectLatencyTotals, selectStored } from './read-table.ts';
@@ -124,7 +125,9 @@ function* listBatches<T extends Stretch>(
 }
 
 interface Stored {
-  readonly regions: (RegionRow & { histogram: string | null })[] | null;
+  readonly regions:
+    | (Omit<RegionRow, 'longest'> & Record<'histogram' | 'longest', string | null>)[]
+    | null;
   readonly verdicts: VerdictRow[] | null;
   readonly regionBlocks: RegionBlock[] | null;
   readonly verdictBlocks: VerdictBlock[] | null;
@@ -132,8 +135,12 @@ interface Stored {
 }
 
 function decode({ level, fromMs, toMs }: Stretch, stored: Stored, only?: keyof Rollups): Rollups {
-  const regions: RegionRow[] = (stored.regions ?? []).map(({ histogram, ...row }) =>
-    histogram === null ? row : { ...row, ...unpackHistogram(Buffer.from(histogram, 'hex')) },
+  const regions: RegionRow[] = (stored.regions ?? []).map(({ histogram, longest, ...row }) =>
+    Object.assign(
+      row,
+      parseLongest(longest),
+      histogram === null ? {} : unpackHistogram(Buffer.from(histogram, 'hex')),
+    ),
   );
   const verdicts = stored.verdicts ?? [];
   for (const [atMs, text] of stored.sheets ?? []) {

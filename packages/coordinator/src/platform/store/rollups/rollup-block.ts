@@ -1,8 +1,9 @@
 /**
  * The minutes of a monitor's hour, or the hours of its day, as the arrays of one row of `rollup_block`. PostgreSQL
- * compresses them. Migration 0117 describes the columns.
+ * compresses them. Migrations 0117 and 0410 describe the columns.
  */
 import type { Histogram } from '@trustmonitor/alerting';
+import { formatLongest, parseLongest } from './longest.ts';
 import {
   buildVerdictRow,
   VERDICT_COLUMNS,
@@ -22,6 +23,7 @@ export interface RegionBlock extends Record<CountColumn, Column<number>> {
   readonly histograms: Column<string | null>;
   readonly large_counts: Column<[buckets: number[], counts: number[]] | null>;
   readonly measurements: Column<RegionRow['measurements']>;
+  readonly longest: Column<string | null>;
 }
 type CountColumn = 'slots' | 'up' | 'down' | 'abstain' | 'slow' | 'total_us' | 'first_buckets';
 
@@ -59,6 +61,7 @@ export function encodeBlock(parts: Rollups, startMs: number, slotMs: number): ob
     histograms: unlessEmpty(rows.map(encodeHistogram)),
     large_counts: rows.every(fitsBytes) ? null : `{${large.join()}}`,
     measurements: unlessZero(rows.map((row) => row.measurements)),
+    longest: unlessZero(rows.map((row) => formatLongest(row.longest))),
     verdict_slots: unlessEmpty(verdicts.map(slotOf)),
     ...Object.fromEntries(counts),
   };
@@ -102,6 +105,7 @@ export function decodeRegions(block: RegionBlock, slotMs: number, isWanted: IsWa
       totalUs: block.total_us?.[i] ?? 0,
       ...decodeHistogram(block, i),
       measurements: block.measurements?.[i] ?? null,
+      ...parseLongest(block.longest?.[i]),
     };
   });
 }

@@ -1,4 +1,5 @@
 /** Rollups as their readers see them, whatever form they are stored in. */
+import type { Histogram } from '@trustmonitor/alerting';
 import type { Span } from '@trustmonitor/evidence';
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
 
@@ -24,21 +25,32 @@ export interface StoredFigure {
   readonly max: number;
 }
 
-/** What one region saw in a bucket. */
-export interface RegionSums {
+/** The latencies of some answers. */
+export interface Latencies extends Histogram {
+  readonly totalUs: number;
+}
+
+export interface LongestTimes extends Latencies {
+  /** The answers of which much time may be the agent's own. */
+  readonly busy: number;
+}
+
+/** What one region saw in a bucket. Its own latencies are the least, for whatever blames the target. */
+export interface RegionSums extends Latencies {
   readonly region: string;
   readonly up: number;
   readonly down: number;
   readonly abstain: number;
   readonly slow: number;
   readonly failures: Readonly<Record<string, number>> | null;
-  /** Total latency of the answers. */
-  readonly totalUs: number;
-  readonly buckets: readonly number[];
-  readonly counts: readonly number[];
+  /** Absent if the longest times are the least. */
+  readonly longest?: LongestTimes;
   /** By name; null where no plugin reported any. */
   readonly measurements?: Readonly<Record<string, StoredFigure>> | null;
 }
+
+/** The latencies to show. */
+export const longestOf = (sums: Omit<RegionSums, 'region'>): Latencies => sums.longest ?? sums;
 
 export type RegionRow = { readonly atMs: number } & RegionSums;
 export type VerdictRow = { readonly atMs: number } & Readonly<Record<VerdictColumn, number>>;
@@ -63,10 +75,10 @@ export interface LimitedStretch extends Stretch {
 /** Over all regions. */
 export interface LatencyTotals {
   readonly answers: number;
-  /** Total latency of the answers. */
+  /** The total of the answers' longest times. */
   readonly totalUs: number;
   readonly timeouts: number;
-  /** Timeouts, and answers above the limit. */
+  /** Timeouts, and answers whose least time is above the limit. */
   readonly slow: number;
   /** The minutes, hours or days that have one of those. */
   readonly slowRows: number;

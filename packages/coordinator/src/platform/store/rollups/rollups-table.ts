@@ -3,6 +3,7 @@ import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { mapInSlices } from '../../runtime/yield.ts';
 import type { Queryable } from '../database.ts';
 import type { MonitorBucket } from '../rounds/index.ts';
+import { formatLongest } from './longest.ts';
 import { readStored } from './read.ts';
 import { encodeBlock } from './rollup-block.ts';
 import { PARTS, WIDTH_MS, type CoarseLevel, type Rollups } from './rollup-rows.ts';
@@ -72,7 +73,13 @@ export async function replaceRows(
 ): Promise<void> {
   await deleteRows(tx, level, buckets, WIDTH_MS[level]);
   const regions = buckets.flatMap(({ monitor, at, regions: rows }) =>
-    rows.map((row) => ({ ...row, monitor, at, total_us: row.totalUs })),
+    rows.map((row) => ({
+      ...row,
+      monitor,
+      at,
+      total_us: row.totalUs,
+      longest: formatLongest(row.longest),
+    })),
   );
   const verdicts = buckets.flatMap(({ monitor, at, verdicts: rows }) =>
     rows.map((row) => ({ ...row, monitor, at })),

@@ -7,7 +7,12 @@ import { MINUTE_MS } from '@trustmonitor/protocol';
 import { byVerdict } from '../../../history/rollups/sums.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { countTimeouts } from '../../../platform/store/latency.ts';
-import { isRolledUp, readStored, type Rollups } from '../../../platform/store/rollups/index.ts';
+import {
+  isRolledUp,
+  longestOf,
+  readStored,
+  type Rollups,
+} from '../../../platform/store/rollups/index.ts';
 import { byLabel, gauge, type Family, type Sample } from '../exposition.ts';
 import type { Receiver } from './receiver.ts';
 import { advanceCursor, openCursor, selectMonitorIds } from './rollups-table.ts';
@@ -44,7 +49,12 @@ export async function sendRollups(
 
 function familiesOf(found: readonly (Rollups & { readonly monitor: string })[]): Family[] {
   const regions = found.flatMap(({ monitor, regions: rows }) =>
-    rows.map((row) => ({ ...row, monitor, timeouts: countTimeouts(row.failures) })),
+    rows.map((row) => ({
+      ...row,
+      ...longestOf(row),
+      monitor,
+      timeouts: countTimeouts(row.failures),
+    })),
   );
   const verdicts = found.flatMap(({ monitor, verdicts: rows }) =>
     rows.map((row) => ({ monitor, ...byVerdict((verdict) => row[verdict]) })),

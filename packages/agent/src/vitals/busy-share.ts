@@ -1,5 +1,5 @@
-/** Notices when this agent is too busy to time a good part of its probes. */
-import { CPU_SHORTAGE, isMistimed, type Result, type Shortage } from '@trustmonitor/protocol';
+/** Notices when this agent is so busy that it delays a good part of its probes. */
+import { CPU_SHORTAGE, wasAgentBusy, type Result, type Shortage } from '@trustmonitor/protocol';
 
 const WINDOW_MS = 60_000;
 /** An agent with fewer checks in a minute is judged by a longer time. */
@@ -7,11 +7,11 @@ const FEWEST_RESULTS = 20;
 /** A few stalls, as after a start, are no shortage. */
 const LEAST = { results: 10, share: 0.2 };
 
-export class MistimedShare {
+export class BusyShare {
   readonly #now: () => number;
   #beganAt: number;
   #results = 0;
-  #mistimed = 0;
+  #busy = 0;
   #shortages: Shortage[] = [];
 
   constructor(now = (): number => performance.now()) {
@@ -21,20 +21,20 @@ export class MistimedShare {
 
   count(result: Result): void {
     this.#results += 1;
-    if (isMistimed(result) || result.failure?.class === 'agent_overloaded') this.#mistimed += 1;
+    if (wasAgentBusy(result) || result.failure?.class === 'agent_overloaded') this.#busy += 1;
   }
 
   /** Judges the last whole minute, or as many as had enough checks. */
   report(): readonly Shortage[] {
     const isOver = this.#now() - this.#beganAt >= WINDOW_MS && this.#results >= FEWEST_RESULTS;
     if (!isOver) return this.#shortages;
-    const isShort = this.#mistimed >= Math.max(LEAST.results, LEAST.share * this.#results);
+    const isShort = this.#busy >= Math.max(LEAST.results, LEAST.share * this.#results);
     const detail =
-      `it was too busy to time ${this.#mistimed} of its last ${this.#results} checks, so their response times are left out. ` +
+      `it was busy during ${this.#busy} of its last ${this.#results} checks, so their response times may be too long. ` +
       'Give it a core of its own, or add an agent to its region';
     this.#shortages = isShort ? [{ kind: CPU_SHORTAGE, detail }] : [];
     this.#beganAt = this.#now();
-    this.#results = this.#mistimed = 0;
+    this.#results = this.#busy = 0;
     return this.#shortages;
   }
 }
