@@ -1877,6 +1877,7 @@ CREATE TABLE outbox (
   is_redial boolean NOT NULL DEFAULT false,
   has_closed boolean NOT NULL DEFAULT false,
   error_code text,
+  owed jsonb,
   CONSTRAINT outbox_pkey PRIMARY KEY (id)
 );
 CREATE INDEX outbox_by_channel ON outbox USING btree (channel, number DESC);

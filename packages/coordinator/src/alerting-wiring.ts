@@ -2,7 +2,17 @@
 import { ChatEditor } from './notifying/chat/editor.ts';
 import { ChatListener } from './notifying/chat/listener.ts';
 import { DependencyAsker } from './alerting/dependencies/asker.ts';
-import { OutboxSender, type Attempt } from './notifying/delivery/outbox-sender.ts';
+import { AnswerChecker } from './notifying/delivery/answer-checker.ts';
+import { postgresOutbox } from './notifying/delivery/postgres-outbox.ts';
+import { ReceiptChecker } from './notifying/delivery/receipts.ts';
+import { storedDirectory } from './notifying/delivery/stored-directory.ts';
+import { storedQuestions } from './notifying/delivery/stored-questions.ts';
+import { noteAlertMail } from './recipients/channels/mail/turn.ts';
+import {
+  OutboxSender,
+  type Attempt,
+  type OutboxSenderDeps,
+} from './notifying/delivery/outbox-sender.ts';
 import type { SentPages } from './notifying/repair/sent-pages.ts';
 import { storedAlerts } from './notifying/routing/stored-alerts.ts';
 import { OverduePages } from './notifying/delivery/overdue-pages.ts';
@@ -69,7 +79,7 @@ export async function openAlerting(
   closing: AsyncDisposableStack,
   { selfCheckTimes: times, ...deps }: AlertingDeps,
 ): Promise<Alerting> {
-  const { pool, secretBox, apiUrl, calm, clock, log } = common;
+  const { pool, apiUrl, calm, clock, log } = common;
   // A page must not wait for other work, so these connections are reserved for it.
   const database = pool.inLane('notifying');
   const { lasting } = deps;
@@ -84,21 +94,12 @@ export async function openAlerting(
   const [stores, wakeRouter] = [() => watch.stores, (): void => router.wake()];
   const { chats, chatEditor } = createChats(common, stores, wakeRouter);
   const dependencies = createAsker(common, deps, stores, wakeRouter);
-  const overdue = createOverdue(common, { dependencies, chats }, () => outbox.takeAnswers());
-  const delivering = pool.inLane('delivering');
-  const outbox: OutboxSender = new OutboxSender({
+  const overdue = createOverdue(common, { dependencies, chats }, () => answers.catchUp());
+  const { outbox, answers } = await openOutbox(common, closing, chatEditor, {
     overdue,
-    database: delivering,
-    secretBox,
-    stored: storedAlerts(delivering),
     onAttempt,
-    onChatNews: () => chatEditor.wake(),
     isBehind,
-    apiUrl,
-    clock,
-    log,
   });
-  await launch(outbox, closing);
   const direct = await launch(
     new DirectNotices({ database, log }, config.stateFile, lasting.notices),
     closing,
@@ -125,11 +126,43 @@ export async function openAlerting(
     watch = await openWatch(
       common,
       config,
-      { ...deps, direct, outbox, router, dependencies, onQueued },
+      { ...deps, direct, answers, router, dependencies, onQueued },
       times,
     );
   const trust = await launch(new TrustScorer(common), closing);
   return { router, outbox, chats, chatEditor, dependencies, direct, onQueued, ...watch, trust };
+}
+
+type Answers = Pick<AnswerChecker, 'wake' | 'catchUp'>;
+
+/** The sender over PostgreSQL, and the jobs that follow up on what it has sent. */
+async function openOutbox(
+  { pool, secretBox, apiUrl, clock, log }: Common,
+  closing: AsyncDisposableStack,
+  chatEditor: ChatEditor,
+  hooks: Pick<OutboxSenderDeps, 'overdue' | 'onAttempt' | 'isBehind'>,
+): Promise<{ outbox: OutboxSender; answers: Answers }> {
+  const database = pool.inLane('delivering');
+  const deps = { database, stored: storedAlerts(database), secretBox, apiUrl, clock, log };
+  const receipts = await launch(new ReceiptChecker(deps), closing);
+  const answers = await launch(new AnswerChecker(deps, storedQuestions(deps)), closing);
+  const store = postgresOutbox(database, (outcome) => {
+    if (outcome.receipts !== undefined) receipts.wake();
+    if (outcome.questions !== undefined) answers.wake();
+    if (outcome.chat && outcome.ok) chatEditor.wake();
+  });
+  const outbox = new OutboxSender({
+    ...deps,
+    ...hooks,
+    store,
+    directory: storedDirectory(deps),
+    onAnswer({ id: message, channel }, stored, delivery) {
+      noteAlertMail(database, stored, delivery).catch((err: unknown) =>
+        log.warn({ err, channel, message }, 'cannot count a mail against its login'),
+      );
+    },
+  });
+  return { outbox: await launch(outbox, closing), answers };
 }
 
 function createChats(
@@ -183,7 +216,9 @@ async function openWatch(
   common: Common,
   config: CoordinatorConfig,
   deps: Omit<AlertingDeps, 'selfCheckTimes'> &
-    Pick<Alerting, 'direct' | 'outbox' | 'router' | 'dependencies' | 'onQueued'>,
+    Pick<Alerting, 'direct' | 'router' | 'dependencies' | 'onQueued'> & {
+      readonly answers: Answers;
+    },
   times: SelfCheckTimes,
 ): Promise<Pick<Alerting, 'own' | 'stores'>> {
   const { pool, network, me, clock } = common;
@@ -217,7 +252,7 @@ async function openWatch(
       hearsMostRegions: () => deps.roster.hearsMostRegions === true,
       onStored() {
         deps.router.wake();
-        deps.outbox.readAnswers();
+        deps.answers.wake();
         deps.onQueued();
       },
     },

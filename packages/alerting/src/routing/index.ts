@@ -6,6 +6,7 @@ export { forecast, wouldInhibit, type Forecast } from './forecast.ts';
 export { mergeInto, splitOff } from './grouping/regroup.ts';
 export { listDependencyQuestions } from './holds/dependencies.ts';
 export { findSpares } from './holds/spares.ts';
+export { judgeWaitingPage, type Owed } from './holds/waiting-page.ts';
 export { listResponders, receiversOf, withReceivers, type AlertState } from './model/alert.ts';
 export type { GroupState } from './model/message.ts';
 export {

@@ -353,14 +353,16 @@ export async function selectAlert(db: Queryable, key: string): Promise<AlertStat
   return rows[0] === undefined ? null : fromStoredAlert(rows[0].state);
 }
 
-/** By key, those that the router still has. */
+/** By key, those that the router still has, or with `hasEnded` those that it is done with. */
 export async function selectRoutedAlerts(
   db: Queryable,
   keys: readonly string[],
+  { hasEnded = false } = {},
 ): Promise<Map<string, AlertState>> {
+  if (keys.length === 0) return new Map();
   const { rows } = await db.query<{ key: string; state: StoredAlert }>(
-    'select key, state from alert where key = any($1::text[]) and ended_at is null',
-    [keys],
+    'select key, state from alert where key = any($1::text[]) and (ended_at is not null) = $2',
+    [keys, hasEnded],
   );
   return readRows(rows, fromStoredAlert);
 }

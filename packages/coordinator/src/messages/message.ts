@@ -9,7 +9,13 @@ import { hasLostSight, hasWarning, isWarning } from './kinds/warning.ts';
 import { asWarning } from './as-warning.ts';
 import { UNOBSERVED } from './regions.ts';
 import { ALERT_KINDS, findKind, type AlertMessage, type GroupMessage } from './story.ts';
-import { asAcknowledged, isNotice, joinNotices, type NoticeMessage } from './kinds/notice.ts';
+import {
+  asAcknowledged,
+  isNotice,
+  isUnrecordedPage,
+  joinNotices,
+  type NoticeMessage,
+} from './kinds/notice.ts';
 
 type Grouped = GroupMessage['alerts'][number];
 
@@ -142,6 +148,10 @@ function nameOf(message: Grouped): string {
   if (isNotice(message)) return 'the monitoring';
   return 'slo' in message ? message.name : message.monitor.name;
 }
+
+/** Whether it asks for a response, also to an outage that has no incident yet. */
+export const asksForAnswer = (message: { readonly type: string }): boolean =>
+  isAcknowledgeable(message) || (isUnrecordedPage(message) && message.acknowledged === undefined);
 
 /** Whether it is the message of an alert that asks for a response, which nobody has given. */
 export function isAcknowledgeable(message: { readonly type: string }): boolean {

@@ -55,6 +55,7 @@ const CHANGE = writeExampleWarning(OUTAGE);
 function asUnrecorded(...messages: IncidentMessage[]): Message {
   const lines = messages.map((message) => ({
     mark: message.monitor.id,
+    item: { alert: message.incident, step: 'opened' },
     message,
     isUnrecorded: true,
     alert: {
@@ -66,10 +67,10 @@ function asUnrecorded(...messages: IncidentMessage[]): Message {
   const channels = new Map([['c', {}]]);
   const context = {
     ...{ channel: 'c', why: 'the database is away', atMs: 300_000, apiUrl: 'https://tm.example' },
-    snapshot: { routing: { channels: [], people: [] } },
+    snapshot: { routing: { channels: [], people: [], teams: [] }, memberships: new Map() },
     config: { channels, subjects: new Map() },
   };
-  return writePages(lines as unknown as Line[], context as unknown as PageContext)[0]!.page.payload;
+  return writePages(lines as unknown as Line[], context as unknown as PageContext)[0]!.payload;
 }
 
 type State = 'down' | 'up' | 'neither';

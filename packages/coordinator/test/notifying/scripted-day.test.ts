@@ -5,6 +5,8 @@ import { pino } from 'pino';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasWaitingMessages } from '../../src/recipients/channels/outbox-table.ts';
+import { postgresOutbox } from '../../src/notifying/delivery/postgres-outbox.ts';
+import { storedDirectory } from '../../src/notifying/delivery/stored-directory.ts';
 import { OutboxSender } from '../../src/notifying/delivery/outbox-sender.ts';
 import { acknowledge } from '../../src/notifying/alerts/verbs.ts';
 import { isAcknowledgeable } from '../../src/messages/message.ts';
@@ -216,7 +218,11 @@ beforeAll(async () => {
     log: pino({ level: 'error' }),
     secretBox: new SecretBox(Buffer.alloc(32, 7)),
   };
-  const sender = new OutboxSender({ ...common, stored: storedAlerts(database) });
+  const sender = new OutboxSender({
+    ...common,
+    store: postgresOutbox(database),
+    directory: storedDirectory({ database, stored: storedAlerts(database) }),
+  });
   const deps = { calm: new Calm(), ...common, onQueued: () => sender.wake() };
   const [router, slos] = [new AlertRouter(deps), new SloWatch(deps)];
   const notices = new NoticeWatch({

@@ -9,6 +9,8 @@ export interface Decision {
   readonly steps: readonly ItemStep[];
   /** They are its first page since it was notified of an acknowledgement. */
   readonly isPagedAgain?: boolean;
+  /** The key of the peer whose page stands for one that was left out. */
+  readonly coveredBy?: string;
 }
 
 /** The kind of notification that is due. `handover`: the first, of an acknowledged alert. `repeat`: a reminder or a step. */

@@ -66,6 +66,7 @@ export function deduplicate(decision: Decision, notifying: Notifying): Decision 
       { lastAtMs, isDeduplicated: isUnsent },
     ),
     steps: [],
+    ...(step !== 'acknowledged' && { coveredBy: peer.facts.key }),
   };
 }
 

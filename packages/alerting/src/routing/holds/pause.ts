@@ -33,7 +33,7 @@ export function followPause(alert: AlertState, context: RoutingContext): AlertSt
 }
 
 /** An alert of several monitors is muted only if all of them are. */
-function isMutedAlert({ facts }: AlertState, now: Now): boolean {
+export function isMutedAlert({ facts }: Pick<AlertState, 'facts'>, now: Now): boolean {
   const all = dependentsOf(facts, now.config);
   return all.length > 0 && all.every(({ monitor }) => findMute(monitor, now) !== null);
 }

@@ -58,8 +58,8 @@ export function suppressIfRecovered({ recoveredAtMs }: AlertState): Suppression 
 }
 
 export function suppressIfRegionsAreOut(
-  { facts: { verdict, regionsDown } }: AlertState,
-  { config }: RoutingContext,
+  { facts: { verdict, regionsDown } }: Pick<AlertState, 'facts'>,
+  { config }: Now,
 ): Suppression | null {
   if (verdict !== 'partial' || regionsDown.length === 0) return null;
   if (!regionsDown.every((region) => config.regionsOut.has(region))) return null;
@@ -185,7 +185,7 @@ function suppressEpisode(
 }
 
 export const suppressIfQuiet = (
-  { facts }: AlertState,
+  { facts }: Pick<AlertState, 'facts'>,
   receiver: Receiver,
   { config, atMs }: Now,
 ): Suppression | null => suppressInQuietHours(receiver, asRouted(facts, config), atMs);

@@ -27,6 +27,8 @@ export interface Item {
   /** Only while it waits: its channel has had no message of this alert before, and the alert was acknowledged already. */
   readonly isFirst?: true;
   readonly isAnswered?: true;
+  /** The keys of the members of its group whose own pages were left out for this one. */
+  readonly standsFor?: readonly string[];
   /** Its only news is that others have joined. */
   readonly isSummary?: true;
   /** The event of the acknowledgement that is in force when it is sent. */
@@ -39,6 +41,9 @@ export interface Item {
   /** Its monitor depends on this one, whose outage inhibits no page. */
   readonly dependency?: { readonly id: string; readonly name: string };
 }
+
+export const isPage = ({ step, verdict }: Item): boolean =>
+  step !== 'acknowledged' && step !== 'resolved' && verdict !== 'up';
 
 /** The other monitors that one message stands for. */
 export interface OtherMembers {

@@ -4,14 +4,14 @@ import { withItem } from '../grouping/batches.ts';
 import { nameDependency } from '../holds/dependencies.ts';
 import { CALM, findNotifiedVerdict, noteNotifiedVerdict } from '../holds/flapping.ts';
 import { nameStandIn } from '../holds/spares.ts';
-import type { AlertState } from '../model/alert.ts';
+import { findReceiver, type AlertState } from '../model/alert.ts';
 import type { AlertFacts } from '../model/facts.ts';
-import type { Item, ItemStep } from '../model/message.ts';
+import { isPage, type Item, type ItemStep } from '../model/message.ts';
 import { isResponder, type Receiver } from '../model/receiver.ts';
 import { nameFormerly } from '../receivers/listeners.ts';
 import type { Turn } from '../turn-state.ts';
 
-interface Options extends Pick<Item, 'isSummary' | 'isFirst'> {
+interface Options extends Pick<Item, 'isSummary' | 'isFirst' | 'standsFor'> {
   readonly isPagedAgain?: boolean;
   /** When its `groupWait` ends, if that has begun before. */
   readonly readyAtMs?: number | undefined;
@@ -46,6 +46,23 @@ export function enqueue(
   const batch = withItem(batches.get(receiver.group), receiver, item, waitsUntilMs);
   batches.set(receiver.group, facts.source ? { ...batch, isInbound: true } : batch);
   noteVerdict(turn, facts, receiver, item.verdict ?? (over === null ? facts.verdict : 'up'));
+}
+
+/** Records that the page of the alert `by`, if that still waits for the channel, stands for the alert `key` too. */
+export function noteCover(
+  { alerts, batches }: Turn,
+  by: string,
+  key: string,
+  channel: string,
+): void {
+  const peer = alerts.get(by);
+  const group = peer && findReceiver(peer, channel)?.group;
+  const batch = group === undefined ? undefined : batches.get(group);
+  const place = batch?.pending.findLastIndex((one) => one.alert === by && isPage(one)) ?? -1;
+  const page = batch?.pending[place];
+  if (group === undefined || batch === undefined || page === undefined) return;
+  const standsFor = [...new Set([...(page.standsFor ?? []), key])];
+  batches.set(group, { ...batch, pending: batch.pending.with(place, { ...page, standsFor }) });
 }
 
 export const readVerdict = ({ incidents }: Turn, monitor: string): Verdict =>

@@ -8,7 +8,7 @@ import { listResponders, withReceivers, type AlertState } from '../model/alert.t
 import { firstNotifiedAt, isPending, type Receiver } from '../model/receiver.ts';
 import { setAlert, type Turn } from '../turn-state.ts';
 import { decideAll } from './decide.ts';
-import { enqueue } from './enqueue.ts';
+import { enqueue, noteCover } from './enqueue.ts';
 
 export function notify(turn: Turn, key: string): void {
   const known = turn.alerts.get(key);
@@ -17,7 +17,7 @@ export function notify(turn: Turn, key: string): void {
   const alert = restartAfterHandover(current, turn);
   setAlert(turn, alert);
   const receivers = decideAll(alert, turn).map((decision, i) => {
-    const { receiver, steps, isPagedAgain = false } = decision;
+    const { receiver, steps, isPagedAgain = false, coveredBy } = decision;
     const before = alert.receivers[i] ?? receiver;
     const options = {
       isPagedAgain,
@@ -25,6 +25,7 @@ export function notify(turn: Turn, key: string): void {
       ...(alert.over === null && { readyAtMs: findWaitEnd(alert, before) }),
     };
     for (const step of steps) enqueue(turn, alert, receiver, step, options);
+    if (coveredBy !== undefined) noteCover(turn, coveredBy, key, receiver.channel);
     return receiver;
   });
   const isSame = receivers.every((receiver, i) => receiver === alert.receivers[i]);

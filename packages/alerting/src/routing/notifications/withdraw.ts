@@ -10,7 +10,7 @@ import type { RoutingContext } from '../holds/context.ts';
 import { isBetweenOutages } from '../holds/flapping.ts';
 import { ACKNOWLEDGED, BETWEEN_OUTAGES } from '../holds/suppression.ts';
 import { findReceiver, mapReceivers, type AlertState } from '../model/alert.ts';
-import type { GroupState, Item } from '../model/message.ts';
+import { isPage, type GroupState, type Item } from '../model/message.ts';
 import {
   isDeduplicated,
   isFiring,
@@ -60,8 +60,9 @@ function withdraw(turn: Turn, own: Addressed, items: readonly Item[]): readonly 
   const pages = items.filter((one) => isPage(one) && !(reason === 'answered' && one.isAnswered));
   const [page] = pages;
   if (reason === null || page === undefined) return [];
-  const heir = findHeir(turn, own);
-  if (heir !== undefined) passOn(turn, heir, page);
+  const standsFor = new Set(pages.flatMap((one) => one.standsFor ?? []));
+  const heir = findHeir(turn, own, standsFor);
+  if (heir !== undefined) passOn(turn, heir, page, standsFor);
   if (page.isFirst) {
     putBack(turn, own, asUnheard(own.receiver), pages);
     if (heir === undefined) forgetPeers(turn, own);
@@ -76,9 +77,6 @@ function withdraw(turn: Turn, own: Addressed, items: readonly Item[]): readonly 
   else if (isReopening) change(turn, own, receiver);
   return pages;
 }
-
-const isPage = ({ step, verdict }: Item): boolean =>
-  step !== 'acknowledged' && step !== 'resolved' && verdict !== 'up';
 
 /** Why no page is owed. Null if one is. */
 function findReason(
@@ -98,18 +96,30 @@ function findReason(
 const isAnswered = ({ acknowledged }: AlertState): boolean =>
   acknowledged !== null && !acknowledged.isInherited;
 
-/** A member of its group for which the page stood too, and which is still owed one. */
-function findHeir(turn: Turn, { alert, receiver: own }: Addressed): Addressed | undefined {
+/** A member of its group that is still owed the page: one that it `standsFor`, or one that has never had a message of its own. */
+function findHeir(
+  turn: Turn,
+  { alert, receiver: own }: Addressed,
+  standsFor: ReadonlySet<string>,
+): Addressed | undefined {
   const isHeir = (peer: AlertState): boolean => {
     const receiver = findReceiver(peer, own.channel);
-    if (receiver === undefined || !isFiring(receiver) || !isDeduplicated(receiver)) return false;
-    return findReason({ alert: peer, receiver }, turn) === null;
+    if (receiver === undefined || !isFiring(receiver)) return false;
+    const isCovered = standsFor.has(peer.facts.key) || isDeduplicated(receiver);
+    return isCovered && findReason({ alert: peer, receiver }, turn) === null;
   };
   return findAddressed(turn.groups.findPeer(alert, isHeir), own.channel);
 }
 
-function passOn(turn: Turn, heir: Addressed, { step, isFirst }: Item): void {
-  enqueue(turn, heir.alert, heir.receiver, step, isFirst && { isFirst });
+function passOn(
+  turn: Turn,
+  heir: Addressed,
+  { step, isFirst }: Item,
+  covered: ReadonlySet<string>,
+): void {
+  const standsFor = [...covered].filter((key) => key !== heir.alert.facts.key);
+  const options = { ...(isFirst && { isFirst }), ...(standsFor.length > 0 && { standsFor }) };
+  enqueue(turn, heir.alert, heir.receiver, step, options);
   change(turn, heir, withNotified(heir.receiver, { isDeduplicated: false }));
 }
 

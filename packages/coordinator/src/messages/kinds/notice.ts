@@ -64,6 +64,14 @@ export type AnyNotice = NoticeMessage | MonitoringMessage | GapMessage | FlagMes
 export const isNotice = (message: { readonly type: string }): message is AnyNotice =>
   message.type.startsWith('monitoring.');
 
+/** Whether it says that outages are down which have no incident. */
+export const isUnrecordedPage = (message: {
+  readonly type: string;
+}): message is NoticeMessage & { type: 'monitoring.failing'; topic: 'outage.unrecorded' } =>
+  message.type === 'monitoring.failing' &&
+  'topic' in message &&
+  message.topic === 'outage.unrecorded';
+
 type About = Pick<NoticeMessage, 'topic' | 'subjects'>;
 
 interface NoticeNews {

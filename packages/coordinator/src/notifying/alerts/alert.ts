@@ -27,6 +27,8 @@ export interface Alert {
   readonly state: AlertState | null;
   /** The one in force, or the one with which it was resolved. */
   readonly ack: AlertAck | null;
+  /** That acknowledgement was made for its group, by somebody who had not been told of this alert. */
+  readonly isAckInherited?: boolean;
   /** The stored event of its latest acknowledgement, routed or not; 0 without one. */
   readonly ackEvent: number;
   readonly resolvedAtMs: number | null;

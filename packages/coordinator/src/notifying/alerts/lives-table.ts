@@ -48,6 +48,7 @@ async function selectLives(
 ): Promise<StampedAlert[]> {
   const { rows } = await db.query<Row>(
     `select ${ID} as id, ${STAMP} as stamp, e.message, a.state, coalesce(answer.id, 0)::float8 as "ackEvent",
+            coalesce(answer.facts #> '{ack,isInherited}' = 'true', false) as "isAckInherited",
             case when a.state is null or e.routed_at is null then e.facts end as facts,
             coalesce(floor(extract(epoch from life.ended_at) * 1000)::float8,
                      case when e.routed_at is not null then ${ALERT_A.resolvedAtMs} end) as "resolvedAtMs",
@@ -59,7 +60,7 @@ async function selectLives(
               from alert_event where key = given.key and step = 'resolved') life
       cross join lateral (select * from alert_event e where key = given.key and id <@ life.ids and ${IS_NEWS}
                            order by id + 0 desc limit 1) e
-       left join lateral (select id from alert_event where key = given.key and id <@ life.ids and step = 'acknowledged'
+       left join lateral (select id, facts from alert_event where key = given.key and id <@ life.ids and step = 'acknowledged'
                            order by id + 0 desc limit 1) answer on true
        left join lateral (select state from alert
                            where key = given.key and ${ALERT.newestEvent} <@ life.ids limit 1) a on true

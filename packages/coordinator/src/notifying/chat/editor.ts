@@ -23,9 +23,11 @@ import { selectOutboxRow } from '../../recipients/channels/outbox-table.ts';
 import { deliver, type Message } from '../../recipients/channels/registry.ts';
 import { vapidKeysOf } from '../../recipients/channels/vapid.ts';
 import { findAddressee, reachToAnswer, type Addressee } from '../delivery/addressee.ts';
-import { writeButtons } from '../delivery/chat-buttons.ts';
+import { listActs, writeButtons } from '../delivery/chat-buttons.ts';
 import { digestLook, findLook, markResolved, type Look } from '../delivery/chat-look.ts';
-import { loadButtonState, namePlace, type ChatDeps } from '../delivery/chat-thread.ts';
+import { namePlace } from '../delivery/chat-thread.ts';
+import { loadAnswerable, type ToldDeps } from '../delivery/told-alerts.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { writeAckUrl } from '../delivery/personal-message.ts';
 import { selectRouting } from '../../messages/routing-table.ts';
 import { inheritWording } from '../../messages/wording/inherit.ts';
@@ -37,7 +39,9 @@ const EDIT_TIMEOUT_MS = 15_000;
 const MAX_COMPARED = 20;
 const RETRY_SECONDS = { soon: 15, unconfirmed: 15, slowly: 300 };
 
-interface Deps extends ChatDeps {
+interface Deps extends ToldDeps {
+  readonly secretBox: SecretBox;
+  readonly clock: () => number;
   readonly apiUrl: string;
   readonly log: Logger;
 }
@@ -73,7 +77,8 @@ export class ChatEditor extends BackgroundJob<Deps> {
       await deletePost(database, post.message);
       return false;
     }
-    const { alerts, acts } = await loadButtonState(this.deps, row, addressee);
+    const alerts = await loadAnswerable(this.deps, row, addressee);
+    const acts = listActs(addressee.stored.definition, alerts, this.deps.clock());
     const reach = await reachToAnswer(database, addressee);
     const ids = Object.values(post.parts).flatMap((part) => findAlertId(part) ?? []);
     const shown =
@@ -109,7 +114,7 @@ export class ChatEditor extends BackgroundJob<Deps> {
       createdAt: new Date(clock()),
       payload: { ...look.payload, ...(url && person && { acknowledgeUrl: url }) },
       ...(url && !person && { ackPageUrl: url }),
-      buttons: writeButtons(secretBox, stored.definition, post.message, look.acts),
+      buttons: writeButtons(secretBox, post.message, look.acts),
       replaces: post.reference,
       revise: (story) => markResolved(story, look),
     };

@@ -6,10 +6,6 @@ import { publicOnly } from '../../platform/runtime/outside.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { signId } from '../../platform/runtime/signed-id.ts';
 import type { ClaimedRow } from '../../recipients/channels/outbox-table.ts';
-import { isAcknowledgeable } from '../../messages/message.ts';
-import type { Message } from '../../messages/story.ts';
-import type { Addressee } from './addressee.ts';
-import { alertsIn } from './team-message.ts';
 
 export const ANSWER_PURPOSE = 'answer';
 /** Names without a dot, and domains that resolve only inside a network. */
@@ -45,31 +41,16 @@ export async function whyNoCallback(
 export const writeAnswerUrl = ({ secretBox, apiUrl }: Deps, type: Answerable['type'], id: string) =>
   `${apiUrl}/answers/${type}/${signId(secretBox, ANSWER_PURPOSE, id)}`;
 
-/** Undefined if the channel has no way back, or `payload` asks its recipient for nothing. */
-export async function findAnswerWays(
-  deps: Deps,
-  { id, number }: Pick<ClaimedRow, 'id' | 'number'>,
-  { stored: { definition: channel }, person }: Addressee,
-  payload: Message,
-): Promise<AnswerWays | undefined> {
-  if (channel.type !== 'twilio' && channel.type !== 'pushover') return undefined;
-  if (channel.only !== undefined) return undefined;
-  const isAsked =
-    person === null ? alertsIn(payload).some(isAcknowledgeable) : 'acknowledgeUrl' in payload;
-  return isAsked ? writeAnswerWays(deps, id, Number(number), channel) : undefined;
-}
-
-/** `number` counts the messages. */
+/** Undefined if the channel has no way back. */
 export async function writeAnswerWays(
   deps: Deps,
-  id: string,
-  number: number,
+  { id, number }: Pick<ClaimedRow, 'id' | 'number'>,
   channel: Channel,
 ): Promise<AnswerWays | undefined> {
   if (channel.type !== 'twilio' && channel.type !== 'pushover') return undefined;
   const isReached = (await whyNoCallback(channel, deps.apiUrl)) === null;
   // Counted, so that messages close in time never share one, but from a secret start.
   const start = deps.secretBox.deriveKey('answer code').readUInt32BE();
-  const code = String(100 + ((start + number * 377) % 900));
+  const code = String(100 + ((start + Number(number) * 377) % 900));
   return { url: isReached ? writeAnswerUrl(deps, channel.type, id) : null, code };
 }

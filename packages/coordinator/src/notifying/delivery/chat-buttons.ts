@@ -10,8 +10,9 @@ import { claimedId, isSigned, signId } from '../../platform/runtime/signed-id.ts
 const PURPOSE = 'chat button';
 const LABELS: Readonly<Record<Act, string>> = { acknowledge: 'Acknowledge', escalate: 'Escalate' };
 
-/** What can be done about these alerts now. */
-export function listActs(alerts: readonly Alert[], atMs: number): Act[] {
+/** What the buttons of this channel can do about these alerts now. */
+export function listActs(channel: Channel, alerts: readonly Alert[], atMs: number): Act[] {
+  if (!takesClicks(channel)) return [];
   const open = alerts.filter(isOpen);
   const canEscalate = listPaged(open).some(({ state }) => state && hasNextStep(state, atMs));
   return [
@@ -20,13 +21,7 @@ export function listActs(alerts: readonly Alert[], atMs: number): Act[] {
   ];
 }
 
-export function writeButtons(
-  box: SecretBox,
-  channel: Channel,
-  message: string,
-  acts: readonly Act[],
-): Button[] {
-  if (!takesClicks(channel)) return [];
+export function writeButtons(box: SecretBox, message: string, acts: readonly Act[]): Button[] {
   return acts.map((act) => ({
     label: LABELS[act],
     value: `${act}:${signId(box, PURPOSE, message)}`,

@@ -1,13 +1,11 @@
 /** Gives a chat message its thread and its buttons, and keeps what later edits need. */
-import { isInteractive, takesClicks, type Act, type SentPost } from '@trustmonitor/channels';
+import { isInteractive, type Act, type SentPost } from '@trustmonitor/channels';
 import type { Channel } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { Alert } from '../alerts/alert.ts';
 import {
   insertPost,
   mergeParts,
-  selectFirstPosts,
   type ChatPlace,
 } from '../../recipients/channels/chat-posts-table.ts';
 import { readChannelId } from '../../recipients/channels/former-table.ts';
@@ -15,12 +13,13 @@ import type { OutboxRow } from '../../recipients/channels/outbox-table.ts';
 import type { Message as Sendable } from '../../recipients/channels/registry.ts';
 import type { GroupFields } from '../../messages/group-words.ts';
 import { tellEach, type Message } from '../../messages/story.ts';
-import { reachToAnswer, type Addressee } from './addressee.ts';
+import type { Addressee } from './addressee.ts';
 import { listActs, writeButtons } from './chat-buttons.ts';
 import { digestLook, findLook, listEndedKeys, splitParts } from './chat-look.ts';
-import { loadToldAlerts, type ToldDeps } from './told-alerts.ts';
+import type { Directory } from './directory.ts';
 
-export interface ChatDeps extends ToldDeps {
+interface Deps {
+  readonly directory: Directory;
   readonly secretBox: SecretBox;
   readonly clock: () => number;
 }
@@ -38,21 +37,9 @@ export function namePlace(channel: Channel): string {
   return channel.type === 'slackapp' ? channel.channelId : '';
 }
 
-/** The alerts that the buttons of a message are for, and what those can do now. */
-export async function loadButtonState(
-  deps: ChatDeps,
-  row: Pick<OutboxRow, 'channel' | 'payload'>,
-  addressee: Addressee,
-): Promise<{ alerts: Alert[]; acts: Act[] }> {
-  const reach = await reachToAnswer(deps.database, addressee);
-  const alerts = reach === null ? [] : await loadToldAlerts(deps, row, reach);
-  const acts = takesClicks(addressee.stored.definition) ? listActs(alerts, deps.clock()) : [];
-  return { alerts, acts };
-}
-
 /** `payload`: as the channel gets it. Undefined for a channel without threads. */
 export async function draftChatMessage(
-  deps: ChatDeps,
+  deps: Deps,
   row: OutboxRow,
   addressee: Addressee,
   payload: Message,
@@ -60,15 +47,16 @@ export async function draftChatMessage(
   const { definition } = addressee.stored;
   if (!isInteractive(definition)) return undefined;
   const at = { channel: readChannelId(row.channel), place: namePlace(definition) };
-  const first = await findFirstPost(deps.database, at, payload);
-  const { alerts, acts } = await loadButtonState(deps, row, addressee);
-  const buttons = writeButtons(deps.secretBox, definition, row.id, acts);
+  const first = await findFirstPost(deps.directory, at, payload);
+  const alerts = await deps.directory.loadAnswerable(row, addressee);
+  const acts = listActs(definition, alerts, deps.clock());
+  const buttons = writeButtons(deps.secretBox, row.id, acts);
   const fields = { buttons, ...(first && { thread: first.reference }) };
   return { fields, at, payload, acts, watched: alerts.map(({ facts }) => facts.key) };
 }
 
 /** The message that told of all of these alerts, or of their group. News for several threads goes to the channel. */
-async function findFirstPost(db: Queryable, at: ChatPlace, payload: Message) {
+async function findFirstPost(directory: Directory, at: ChatPlace, payload: Message) {
   const news = tellEach(payload).map(({ message, story: { keys, alert } }) => ({
     keys,
     alert,
@@ -76,7 +64,7 @@ async function findFirstPost(db: Queryable, at: ChatPlace, payload: Message) {
     group: (message as GroupFields).group?.id ?? '',
   }));
   const names = news.flatMap(({ keys, group }) => [...keys, group]);
-  return (await selectFirstPosts(db, at, names)).find((post) =>
+  return (await directory.listFirstPosts(at, names)).find((post) =>
     news.every(
       ({ keys, alert, group }) =>
         post.keys.includes(group) ||

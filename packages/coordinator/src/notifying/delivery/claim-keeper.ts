@@ -5,12 +5,8 @@
 import type { Wait } from '@trustmonitor/channels';
 import { abortWith } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
-import type { Queryable } from '../../platform/store/database.ts';
-import {
-  renewClaim,
-  selectKeysToldLater,
-  type ClaimedRow,
-} from '../../recipients/channels/outbox-table.ts';
+import type { ClaimedRow } from '../../recipients/channels/outbox-table.ts';
+import type { OutboxStore } from './outbox-store.ts';
 import { YIELD_AFTER_MS } from './turns.ts';
 
 export const CLAIM_SECONDS = 20;
@@ -28,14 +24,14 @@ export class ClaimKeeper {
   #renewing: Promise<void> | null = null;
 
   constructor(
-    { database, log }: { readonly database: Queryable; readonly log: Logger },
+    { store, log }: { readonly store: OutboxStore; readonly log: Logger },
     row: ClaimedRow,
     stop: AbortSignal,
   ) {
     this.signal = this.#ended.signal;
     this.#release = abortWith(stop, this.#ended);
     this.#timer = setInterval(() => {
-      this.#renewing ??= this.#renew(database, row)
+      this.#renewing ??= this.#renew(store, row)
         .catch((err: unknown) => log.warn({ err, message: row.id }, 'cannot renew a claim'))
         .finally(() => (this.#renewing = null));
     }, RENEW_EVERY_MS);
@@ -52,10 +48,10 @@ export class ClaimKeeper {
     this.#release();
   }
 
-  async #renew(database: Queryable, row: ClaimedRow): Promise<void> {
+  async #renew(store: OutboxStore, row: ClaimedRow): Promise<void> {
     const wait = this.#wait;
     const isLong = wait !== null && performance.now() - wait.sinceMs >= YIELD_AFTER_MS;
-    const isHeld = await renewClaim(database, row, {
+    const isHeld = await store.renew(row, {
       claimSeconds: CLAIM_SECONDS,
       // With it the channel counts as failing, so a person's next one does not wait for the deadline.
       note: wait && `still waiting for ${wait.what}`,
@@ -66,7 +62,7 @@ export class ClaimKeeper {
       isLong &&
       !wait.isSent &&
       row.attempts > 1 &&
-      (await selectKeysToldLater(database, row.id)).length > 0;
+      (await store.listKeysToldLater(row.id)).length > 0;
     // The receiver may have gone on meanwhile.
     if (isInTheWay && this.#wait === wait) this.hasGivenWay = true;
     if (this.hasGivenWay || (!isHeld && this.#wait?.isSent !== true)) this.#ended.abort();

@@ -1,9 +1,17 @@
 /** Queues messages in the outbox, with the ordering keys from their story. */
+import { hasOnlyChats, readInbox, type Item, type RoutingConfig } from '@trustmonitor/alerting';
 import { cleanText, markUnsafe, type Uuid7 } from '@trustmonitor/protocol';
 import { isIncident } from '../../messages/kinds/incident.ts';
-import { type Message, buildStory } from '../../messages/story.ts';
+import { type AlertMessage, type Message, buildStory } from '../../messages/story.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { insertOutbox, type NewMessage } from '../../recipients/channels/outbox-table.ts';
+import { readChannelId } from '../../recipients/channels/former-table.ts';
+import { groupMessages } from '../../messages/message.ts';
+import {
+  insertOutbox,
+  type NewMessage,
+  type OwedAlert,
+  type OwedRecord,
+} from '../../recipients/channels/outbox-table.ts';
 import { isInbound } from '../../messages/kinds/inbound.ts';
 
 /**
@@ -18,6 +26,62 @@ export async function enqueue(
   await insertOutbox(tx, prepareMessage(channels, message));
 }
 
+export interface Notification {
+  readonly item: Item;
+  readonly message: AlertMessage;
+}
+
+/** What the router has for one channel, as one message. */
+export interface Draft {
+  readonly channel: string;
+  readonly alerts: readonly Notification[];
+}
+
+/** What an outbox needs of a notification. */
+export interface Queued extends Pick<Notification, 'message'> {
+  readonly item: Pick<Item, 'alert' | 'step' | 'standsFor' | 'onlyTo'>;
+}
+
+export function prepareDraft(
+  { channel, alerts }: { readonly channel: string; readonly alerts: readonly Queued[] },
+  config: RoutingConfig,
+  atMs: number,
+): NewMessage {
+  const messages = alerts.map(({ message }) => message);
+  const recipients = alerts.every(({ item }) => item.onlyTo)
+    ? alerts.flatMap(({ item }) => item.onlyTo ?? [])
+    : undefined;
+  const owed = recordOwed(channel, alerts, config);
+  return { ...prepareMessage([channel], groupMessages(messages, atMs)), recipients, owed };
+}
+
+export function recordOwed(
+  address: string,
+  alerts: readonly Queued[],
+  config: RoutingConfig,
+): OwedRecord {
+  const channel = readChannelId(address);
+  const facts = config.channels.get(channel);
+  const kind = (facts && readInbox(channel, facts)?.kind) ?? null;
+  const entries = alerts.flatMap(({ item: { alert: key, step, standsFor }, message }) => {
+    const owed: OwedAlert = {
+      key,
+      ...(standsFor && { standsFor }),
+      ...(step === 'opened' && { isFirst: true }),
+    };
+    return buildStory(message).keys.map((named) => [named, owed] as const);
+  });
+  const to = kind === 'chat' && !hasOnlyChats(config) ? null : kind;
+  // Of several notifications of one alert, the first is the one that can open it.
+  return { to, alerts: Object.fromEntries(entries.toReversed()) };
+}
+
+/** What is recorded for one part of a message. Without a record, it is owed for the alerts that it names. */
+export function listOwedAlerts(owed: OwedRecord | null, part: Message): OwedAlert[] {
+  const first = part.type === 'incident.opened' && { isFirst: true as const };
+  return buildStory(part).keys.map((key) => owed?.alerts[key] ?? { key, ...first });
+}
+
 export function prepareMessage(channels: readonly string[], message: Message): NewMessage {
   return {
     channels,
@@ -29,7 +93,7 @@ export function prepareMessage(channels: readonly string[], message: Message): N
 }
 
 /** Also sanitises text stored by earlier releases, and text from targets and jobs. */
-export function withPlainTexts(message: Message): Message {
+function withPlainTexts(message: Message): Message {
   return JSON.parse(JSON.stringify(message), (_, value: unknown) =>
     typeof value === 'string' ? markUnsafe(cleanText(value, 'lines')) : value,
   ) as Message;

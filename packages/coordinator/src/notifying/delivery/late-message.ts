@@ -6,12 +6,11 @@
  * recovery for an outage that the router has held.
  */
 import type { Verdict } from '@trustmonitor/protocol';
-import type { Queryable } from '../../platform/store/database.ts';
-import { selectLastDelivered } from '../../recipients/channels/deliveries-table.ts';
 import { type OutboxRow } from '../../recipients/channels/outbox-table.ts';
 import { isFlapping, type FlappingMessage } from '../../messages/kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from '../../messages/kinds/incident.ts';
 import type { Message } from '../../messages/story.ts';
+import type { OutboxStore } from './outbox-store.ts';
 
 /** Longer than grouping takes by default. */
 const LATE_MS = 15_000;
@@ -24,7 +23,7 @@ type Queued = Pick<OutboxRow, 'channel' | 'payload' | 'attempts'> &
   Partial<Pick<OutboxRow, 'id' | 'createdAt'>>;
 
 export async function markOvertaken(
-  db: Queryable,
+  store: Pick<OutboxStore, 'listLastWords'>,
   { id, channel, payload, attempts, createdAt }: Queued,
   nowMs: number,
 ): Promise<Message> {
@@ -37,7 +36,7 @@ export async function markOvertaken(
   const all: readonly Message[] = message.type === 'alerts.grouped' ? message.alerts : [message];
   const monitors = all.filter(isLate).map(({ monitor }) => monitor.id);
   if (monitors.length === 0) return message;
-  const delivered = ((await selectLastDelivered(db, channel, monitors, id)) as Message[]).filter(
+  const delivered = ((await store.listLastWords(channel, monitors, id)) as Message[]).filter(
     (one): one is StateMessage => isIncident(one) || isFlapping(one),
   );
   const mark = <T extends Message>(one: T): T => {

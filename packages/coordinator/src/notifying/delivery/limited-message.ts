@@ -1,8 +1,6 @@
 /** Fits a message to a limited channel, by its `only` at the time of each attempt. */
-import { isSelected, targetOf, type Selectable, type Selector } from '@trustmonitor/protocol';
-import type { Queryable } from '../../platform/store/database.ts';
-import { selectWithChecks } from '../../platform/store/selectable-table.ts';
-import { Tenures } from '../../platform/store/tenures/index.ts';
+import { isSelected, type Selectable, type Selector } from '@trustmonitor/protocol';
+import type { Tenures } from '../../platform/store/tenures/index.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import { isIncident } from '../../messages/kinds/incident.ts';
 import { beginAtArrival, listNamedMonitors } from '../../messages/limited.ts';
@@ -10,11 +8,12 @@ import { prepareAlert } from '../../messages/prepare.ts';
 import { groupMessages } from '../../messages/message.ts';
 import type { AlertMessage, Message } from '../../messages/story.ts';
 import { findStart } from '../../messages/story-facts.ts';
+import type { Views } from './directory.ts';
 import { findFormerName } from './team-message.ts';
 
 /** Null if it gets nothing of it. `reach`: the teams that the channel belongs to. */
 export async function limitedMessage(
-  db: Queryable,
+  views: Views,
   message: Message,
   only: Selector,
   reach: Reach,
@@ -22,24 +21,18 @@ export async function limitedMessage(
   const all = (message.type === 'alerts.grouped' ? message.alerts : [message]) as AlertMessage[];
   const isTheirs = (monitor: Selectable): boolean =>
     isSelected(monitor, only) && reach.has({ teams: monitor.teams ?? [] });
-  const named = await selectWithChecks(db, all.flatMap(listNamedMonitors));
-  const own = new Map(
-    named.filter(isTheirs).map(({ id, name, check }) => [id, { name, target: targetOf(check) }]),
-  );
-  const tenures = await Tenures.readMoved(
-    db,
-    named.flatMap(({ id, hasMoved }) => (hasMoved ? id : [])),
-  );
+  const { monitors, tenures } = await views.readMonitors(all.flatMap(listNamedMonitors));
+  const own = new Map(monitors.filter(isTheirs).map((one) => [one.id, one]));
   const fitted = [];
   for (const whole of all) {
-    const alert = keepOwnTime(whole, tenures, isTheirs);
+    const alert = tenures ? keepOwnTime(whole, tenures, isTheirs) : whole;
     const view = { of: 'limited', findOwn: (id: string) => own.get(id) } as const;
     let seen = prepareAlert(alert, view);
     // Only a message without details needs the former name, which costs a statement.
     if (seen?.type === 'alert.withheld')
       seen = prepareAlert(alert, {
         ...view,
-        formerName: await findFormerName(db, alert, isTheirs),
+        formerName: await findFormerName(views, alert, isTheirs),
       });
     if (seen !== null) fitted.push(seen);
   }

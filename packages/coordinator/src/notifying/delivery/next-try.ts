@@ -11,13 +11,17 @@ import type { ClaimedRow } from '../../recipients/channels/outbox-table.ts';
 const MAX_ATTEMPTS_IN_PART = 10;
 
 /** The delay in seconds; null to give up. */
-export function nextTryOf(row: ClaimedRow, delivery: FailedDelivery): number | null {
+export function nextTryOf(
+  row: ClaimedRow,
+  delivery: FailedDelivery,
+  random = Math.random,
+): number | null {
   const { recipients, attempts, unconfirmed } = row;
   // It may have been replaced because it is dead, and nobody can repair it.
   if (isFormerAddress(row.channel) && attempts >= MAX_ATTEMPTS_IN_PART) return null;
   if (delivery.refusedFor === undefined || delivery.retry === 'unconfirmed')
-    return retryInSeconds(attempts, delivery, unconfirmed);
+    return retryInSeconds(attempts, delivery, unconfirmed, random);
   // The first partial failure is always retried, regardless of earlier attempts.
   if (recipients !== null && attempts >= MAX_ATTEMPTS_IN_PART) return null;
-  return retryInSeconds(attempts, { ...delivery, retry: 'soon' });
+  return retryInSeconds(attempts, { ...delivery, retry: 'soon' }, 0, random);
 }

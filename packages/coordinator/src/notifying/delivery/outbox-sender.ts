@@ -1,5 +1,5 @@
 /**
- * Carries messages from the outbox to their receivers.
+ * Carries messages from an outbox to their receivers, with the database and without it: see `outbox-store.ts`.
  *
  * Each channel has its own worker, so one that hangs delays no other. The worker sends one message
  * after another, and leaves a slow attempt running beside the next. `turns.ts` has the rules of order, and
@@ -9,59 +9,24 @@
  * between leaves a claim that runs out, and the message is sent again under the same id: at least once.
  * A process that lives sends nothing twice that a service has accepted: see `unrecorded.ts`.
  */
-import { isTrustMonitorError, type Selector } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
+import { failedDelivery, SLOW_MS, type Delivery } from '@trustmonitor/channels';
 import { finishesWithin } from '@trustmonitor/timeouts';
+import type { Logger } from 'pino';
 import type { Message as Payload } from '../../messages/story.ts';
-import { selectRouting } from '../../messages/routing-table.ts';
-import { inheritWording } from '../../messages/wording/inherit.ts';
-import { personalMessage, writeAckUrl } from './personal-message.ts';
-import { unsealChannel } from '../../recipients/channels/channels.ts';
-import { noteAlertMail } from '../../recipients/channels/mail/turn.ts';
-import { findFromName } from '../../recipients/channels/send-mail.ts';
-import { loadPicture } from '../../history/screenshots/index.ts';
-import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
-import type { Database } from '../../platform/store/database.ts';
-import {
-  hasWaitingMessages,
-  SELF_CHECK_CHANNEL,
-  selectKeysToldLater,
-  claimOutbox,
-  hurryMessages,
-  markDelivered,
-  markFailed,
-  releaseClaim,
-  selectOutboxDue,
-  selectPassers,
-  type ClaimedRow,
-  type OutboxRow,
-} from '../../recipients/channels/outbox-table.ts';
 import { dropMessage, type Undelivered } from '../../recipients/channels/outbox-errors.ts';
-import { failedDelivery, SLOW_MS, type Delivery, type VapidKeys } from '@trustmonitor/channels';
-import { insertReceipts } from '../../recipients/channels/receipts-table.ts';
-import { ReceiptChecker } from './receipts.ts';
-import { deliver, type Message } from '../../recipients/channels/registry.ts';
-import { vapidKeysOf } from '../../recipients/channels/vapid.ts';
-import { insertQuestions } from '../../recipients/channels/questions-table.ts';
-import { findAddressee, type Addressee } from './addressee.ts';
-import { AnswerChecker } from './answer-checker.ts';
-import { storedQuestions } from './stored-questions.ts';
-import { findAnswerWays } from './answer-ways.ts';
-import type { AlertStore } from '../alerts/alert.ts';
+import { SELF_CHECK_CHANNEL, type ClaimedRow } from '../../recipients/channels/outbox-table.ts';
+import type { Message } from '../../recipients/channels/registry.ts';
+import { buildMessage, type BuilderDeps, type Built } from './build-message.ts';
+import { CLAIM_SECONDS, ClaimKeeper } from './claim-keeper.ts';
+import { namesOf } from './log-fields.ts';
+import { nextTryOf } from './next-try.ts';
+import type { Outcome } from './outbox-store.ts';
 import type { OverduePages } from './overdue-pages.ts';
 import { findOwedNews, type Postponed } from './owed-pages.ts';
-import { limitedMessage } from './limited-message.ts';
-import { reachOfChannel } from '../../recipients/channels/channel-reach.ts';
-import { teamMessage } from './team-message.ts';
-import { nextTryOf } from './next-try.ts';
-import { markOvertaken } from './late-message.ts';
-import { draftChatMessage, recordChatMessage, type ChatDraft } from './chat-thread.ts';
-import { namesOf } from './log-fields.ts';
-import { CLAIM_SECONDS, ClaimKeeper } from './claim-keeper.ts';
+import { createSend, hasReached, type Send } from './send-message.ts';
 import { canHurry, dropSuperseded, yieldSeconds } from './turns.ts';
-import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import { spareAcknowledger } from './spare-acknowledger.ts';
 import { UnrecordedDeliveries } from './unrecorded.ts';
 
 /** Slow attempts of one channel. Retries and the alerts of sources leave room for a new outage. */
@@ -81,29 +46,20 @@ export interface Attempt extends Pick<Message, 'id' | 'payload'> {
   readonly outcome: 'sending' | 'failed' | 'uncertain' | 'delivered';
 }
 
-interface OutboxSenderDeps {
-  readonly database: Database;
-  readonly secretBox: SecretBox;
+export interface OutboxSenderDeps extends BuilderDeps {
   readonly log: Logger;
-  readonly clock: () => number;
-  readonly apiUrl: string;
-  readonly stored: AlertStore;
+  /** Default: by the channel's type. */
+  readonly send?: Send;
+  /** For the jitter of retries. */
+  readonly random?: () => number;
   /** Called before each attempt, and again before its outcome is recorded. */
   readonly onAttempt?: (attempt: Attempt) => void;
+  /** Called with what the channel has answered, unless the attempt was ended before it had an answer. */
+  readonly onAnswer?: (row: ClaimedRow, channel: StoredChannel, delivery: Delivery) => void;
   /** True while the outbox lacks what was sent from memory. An old alert could then follow its recovery. */
   readonly isBehind?: () => boolean;
-  /** Called when a chat has news that its earlier messages should show. */
-  readonly onChatNews?: () => void;
   readonly overdue?: OverduePages;
 }
-
-interface Prepared {
-  readonly stored: StoredChannel;
-  readonly message: Message;
-  readonly chat: ChatDraft | undefined;
-}
-
-type Outcome = Delivery & Partial<Pick<Prepared, 'chat'>>;
 
 export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   protected readonly plan = {
@@ -115,9 +71,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   readonly #workers = new Map<string, Promise<void>>();
   /** The attempts that run, by message. */
   readonly #running = new Map<string, { channel: string; done: Promise<void> }>();
-  readonly #vapid: VapidKeys;
-  readonly #receipts: ReceiptChecker;
-  readonly #answers: AnswerChecker;
+  readonly #send: Send;
   readonly #unrecorded = new UnrecordedDeliveries((row, delivery) => this.#record(row, delivery));
   #givenUp = 0;
   /** After a wake-up, asking whether any message waits would only delay it. */
@@ -126,9 +80,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
 
   constructor(deps: OutboxSenderDeps) {
     super(deps);
-    this.#vapid = vapidKeysOf(deps.secretBox);
-    this.#receipts = new ReceiptChecker(deps);
-    this.#answers = new AnswerChecker(deps, storedQuestions(deps));
+    this.#send = deps.send ?? createSend(deps);
   }
 
   /** Messages given up since this process started. */
@@ -141,27 +93,15 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     super.wake();
   }
 
-  override start(): void {
-    super.start();
-    this.#receipts.start();
-    this.#answers.start();
-  }
-
-  /** Call when questions were stored past this sender. */
-  readAnswers(): void {
-    this.#answers.wake();
-  }
-
-  /** Resolves when the answers that wait at the services have been taken. */
-  takeAnswers(): Promise<void> {
-    return this.#answers.catchUp();
+  /** For an owner that does not start it. Resolves when each due message has had its attempt, or that has turned out to be slow. */
+  async sendDue(): Promise<void> {
+    await this.run();
+    await Promise.all(this.#workers.values());
   }
 
   /** Aborts running deliveries; they are retried after the next start. */
   override async stop(): Promise<void> {
     await super.stop();
-    await this.#receipts.stop();
-    await this.#answers.stop();
     await Promise.all(this.#workers.values());
     await Promise.all([...this.#running.values()].map(({ done }) => done));
     await this.#retryRecords();
@@ -180,9 +120,9 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     this.#polledAtMs = nowMs;
     if (this.deps.isBehind?.() === true) return POLL_EVERY_MS;
     await this.#retryRecords();
-    if (!this.#expectsWork && !(await hasWaitingMessages(this.deps.database))) return POLL_EVERY_MS;
+    if (!this.#expectsWork && !(await this.deps.store.hasWaiting())) return POLL_EVERY_MS;
     this.#expectsWork = false;
-    const due = await selectOutboxDue(this.deps.database);
+    const due = await this.deps.store.listDue();
     for (const { channel, dueInMs } of due) {
       if (dueInMs > 0 || this.#workers.has(channel) || this.isStopping) continue;
       this.#workers.set(channel, this.#work(channel));
@@ -202,7 +142,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
         const limits = { except, isUrgentOnly: except.length >= MAX_AT_ONCE.others };
         const recordIfSent = this.#unrecorded.beforeClaim();
         const row = await (except.length < MAX_AT_ONCE.all
-          ? claimOutbox(this.deps.database, channel, CLAIM_SECONDS, limits)
+          ? this.deps.store.claim(channel, CLAIM_SECONDS, limits)
           : Promise.resolve(null));
         if (row === null) break;
         hasClaimed = true;
@@ -220,10 +160,10 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
 
   /** Resolves when the attempt has ended, or has turned out to be slow. */
   async #start(row: ClaimedRow): Promise<void> {
-    if (row.channel === SELF_CHECK_CHANNEL) return markDelivered(this.deps.database, row.id);
+    if (row.channel === SELF_CHECK_CHANNEL) return this.deps.store.markDelivered(row.id);
     const prepared = await this.#prepare(row);
     if ('afterSeconds' in prepared)
-      return releaseClaim(this.deps.database, row, prepared.afterSeconds, prepared.note);
+      return this.deps.store.release(row, prepared.afterSeconds, prepared.note);
     if ('error' in prepared) return this.#recordFailure(row, prepared);
     const attempt = this.#attempt(row, prepared);
     if (await finishesWithin(SLOW_MS, attempt)) return;
@@ -236,133 +176,67 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     this.#running.set(row.id, { channel: row.channel, done });
   }
 
-  async #prepare(row: ClaimedRow): Promise<Prepared | Undelivered | Postponed> {
-    const { database } = this.deps;
-    const passers = row.passedBy.length === 0 ? [] : await selectPassers(database, row);
+  async #prepare(row: ClaimedRow): Promise<Built | Undelivered | Postponed> {
+    const { store, directory } = this.deps;
+    const passers = row.passedBy.length === 0 ? [] : await store.listPassers(row);
     // A later message makes its own calls.
     const superseded = row.isRedial
-      ? await selectKeysToldLater(database, row.id)
+      ? await store.listKeysToldLater(row.id)
       : passers.flatMap(({ keys, hasArrived }) => (hasArrived ? keys : []));
     const news = dropSuperseded(row.payload as Payload, new Set(superseded));
     if (news === null) return dropMessage(row.isRedial ? 'not_redialled' : 'superseded');
     if (passers.some(({ isSending }) => isSending)) return { afterSeconds: PASSED_POLL_SECONDS };
-    const addressee = await findAddressee(database, row.channel);
+    const addressee = await directory.findAddressee(row.channel);
     if (addressee === null) return failedDelivery('never', 'the channel is gone');
     const owed = await findOwedNews(this.deps, row, addressee.stored.definition, news);
-    return 'news' in owed ? this.#write(row, addressee, owed.news) : owed;
+    if (!('news' in owed)) return owed;
+    return (await buildMessage(this.deps, row, addressee, owed.news)) ?? dropMessage('withheld');
   }
 
-  async #write(
-    row: ClaimedRow,
-    addressee: Addressee,
-    news: Payload,
-  ): Promise<Prepared | Undelivered> {
-    const { database, clock } = this.deps;
-    const { person } = addressee;
-    const stored = inheritWording(addressee.stored, await selectRouting(database));
-    const { only } = stored.definition;
-    const { id, createdAt, hasClosed } = row;
-    const queued = {
-      id,
-      payload: await markOvertaken(database, { ...row, payload: news }, clock()),
-    };
-    const payload = person
-      ? await personalMessage(this.deps, queued, person)
-      : await this.#fitToShared(row.channel, only, queued.payload);
-    if (payload === null) return dropMessage('withheld');
-    const picture = await this.#pictureFor(payload, row.attempts);
-    const recipients = row.recipients ?? spareAcknowledger(addressee, payload);
-    const rest = recipients !== null && { recipients };
-    const answers = await findAnswerWays(this.deps, row, addressee, payload);
-    const chat = await draftChatMessage(this.deps, row, addressee, payload);
-    const ways = {
-      ...chat?.fields,
-      ...(answers && { answers }),
-      ...(!person && !only && { ackPageUrl: writeAckUrl(this.deps, id) }),
-    };
-    return {
-      stored,
-      chat,
-      message: { id, createdAt, payload, picture, hasClosed, ...rest, ...ways },
-    };
-  }
-
-  async #fitToShared(channel: string, only: Selector | undefined, payload: Payload) {
-    const { database, apiUrl } = this.deps;
-    const reach = await reachOfChannel(database, channel);
-    return only
-      ? limitedMessage(database, payload, only, reach)
-      : teamMessage(database, payload, reach, apiUrl);
-  }
-
-  async #attempt(row: ClaimedRow, prepared: Prepared): Promise<void> {
+  async #attempt(row: ClaimedRow, { stored, message, chat }: Built): Promise<void> {
+    const { store, directory, clock, onAttempt, onAnswer } = this.deps;
+    const fromName = await directory.findFromName(stored);
     const claim = new ClaimKeeper(this.deps, row, this.stopSignal);
+    const { signal, onWait } = claim;
     const attempt = { id: row.id, channel: row.channel, payload: row.payload as Payload };
-    this.deps.onAttempt?.({ ...attempt, outcome: 'sending' });
-    const delivery = await this.#send(row, prepared, claim);
-    const hasArrived = delivery.ok || delivery.retry === 'unconfirmed';
-    const mayHave = hasArrived || delivery.refusedFor !== undefined || claim.signal.aborted;
-    const outcome = delivery.ok ? 'delivered' : mayHave ? 'uncertain' : 'failed';
-    this.deps.onAttempt?.({ ...attempt, outcome });
-    if (!claim.signal.aborted)
-      noteAlertMail(this.deps.database, prepared.stored, delivery).catch((err: unknown) =>
-        this.deps.log.warn({ err, ...namesOf(row) }, 'cannot count a mail against its login'),
-      );
+    onAttempt?.({ ...attempt, outcome: 'sending' });
+    const delivery = await this.#send(stored, message, {
+      signal,
+      onWait,
+      fromName,
+      nowMs: clock(),
+    });
+    const mayHave = hasReached(delivery) || signal.aborted;
+    onAttempt?.({
+      ...attempt,
+      outcome: delivery.ok ? 'delivered' : mayHave ? 'uncertain' : 'failed',
+    });
+    if (!signal.aborted || hasReached(delivery)) onAnswer?.(row, stored, delivery);
     await claim.end();
-    const isCutShort = claim.signal.aborted && !claim.hasGivenWay;
+    const isCutShort = signal.aborted && !claim.hasGivenWay;
     if (isCutShort && !delivery.ok && !delivery.hasClosed) {
-      await this.#recordFollowUps(row, delivery);
-      await releaseClaim(this.deps.database, row);
-    } else await this.#unrecorded.record(row, withChat(delivery, prepared));
-  }
-
-  async #recordFollowUps(row: ClaimedRow, delivery: Delivery): Promise<void> {
-    if (delivery.receipts !== undefined) {
-      await insertReceipts(this.deps.database, row.id, delivery.receipts);
-      this.#receipts.wake();
-    }
-    if (delivery.questions !== undefined) {
-      await insertQuestions(this.deps.database, row.id, delivery.questions);
-      this.#answers.wake();
-    }
+      await store.keepFollowUps(row.id, delivery);
+      await store.release(row);
+    } else await this.#unrecorded.record(row, { ...delivery, chat });
   }
 
   async #record(row: ClaimedRow, delivery: Outcome): Promise<void> {
-    await this.#recordFollowUps(row, delivery);
-    const { chat, post } = delivery;
-    if (chat && post) await recordChatMessage(this.deps.database, row.id, chat, post);
+    const { store, log } = this.deps;
+    await store.keepFollowUps(row.id, delivery);
     if (delivery.ok) {
-      await markDelivered(this.deps.database, row.id);
-      this.deps.log.info(namesOf(row), 'message delivered');
-      if (chat) this.deps.onChatNews?.();
+      await store.markDelivered(row.id);
+      log.info(namesOf(row), 'message delivered');
     } else await this.#recordFailure(row, delivery);
     const hasArrived = delivery.ok || delivery.retry === 'unconfirmed';
     // They find themselves superseded, and stop holding back the next message.
-    if (hasArrived && row.passes.length > 0) await hurryMessages(this.deps.database, row.passes);
-  }
-
-  /** Never rejects. */
-  async #send(row: OutboxRow, prepared: Prepared, claim: ClaimKeeper): Promise<Delivery> {
-    const { stored, message } = prepared;
-    const { signal, onWait } = claim;
-    try {
-      const sending = { signal, onWait, vapid: this.#vapid, nowMs: this.deps.clock(), stored };
-      const channel = unsealChannel(stored, this.deps.secretBox);
-      const fromName = await findFromName(this.deps.database, stored);
-      return await deliver(channel, message, { ...sending, fromName });
-    } catch (error) {
-      // One message that cannot be sent must not keep the channel's others waiting.
-      this.deps.log.error({ err: error, ...namesOf(row) }, 'message not sent');
-      const isKey = isTrustMonitorError(error, 'key.invalid');
-      return failedDelivery('slowly', isKey ? error.message : 'internal error, see the log');
-    }
+    if (hasArrived && row.passes.length > 0) await store.hurry(row.passes);
   }
 
   async #recordFailure(row: ClaimedRow, delivery: Undelivered): Promise<void> {
     const { error, code, refusedFor = null } = delivery;
-    const retryIn = nextTryOf(row, delivery);
+    const retryIn = nextTryOf(row, delivery, this.deps.random);
     const ageMs = this.deps.clock() - row.createdAt.getTime();
-    await markFailed(this.deps.database, row, {
+    await this.deps.store.markFailed(row, {
       error,
       code,
       retryInSeconds: retryIn,
@@ -382,13 +256,4 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
       retryIn === null ? 'message given up' : 'message not delivered',
     );
   }
-
-  /** Only at the first attempt: a receiver that refuses the picture must still get the alert. */
-  async #pictureFor(payload: Payload, attempts: number): Promise<Buffer | undefined> {
-    const isFirstNews = payload.type === 'incident.opened' || payload.type === 'incident.escalated';
-    if (!isFirstNews || attempts > 1) return undefined;
-    return loadPicture(this.deps.database, payload.incident).catch(() => undefined);
-  }
 }
-
-const withChat = (delivery: Delivery, { chat }: Prepared): Outcome => ({ ...delivery, chat });

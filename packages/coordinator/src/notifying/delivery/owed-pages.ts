@@ -1,59 +1,54 @@
 /**
- * The one question before a phone or a pager gets a page, at each attempt: is it still down, unanswered and not held?
+ * The one question before a phone or a pager gets a page, at each attempt: is one of the alerts that it is owed for still down,
+ * unanswered and not held? Those are the ones in its record, and the members that have joined their groups since.
  *
- *     it is over, or acknowledged -------> the page is dropped
- *     a silence or maintenance holds it -> the page waits, because the router counts it as sent
- *     a flapping monitor is up for now --> the page waits too
- *     otherwise, and when in doubt ------> the page is sent
+ *     they are over, acknowledged, or routed to others -> the page is dropped
+ *     all that wait for an answer are held -------------> the page waits, because the router counts it as sent
+ *     a flapping monitor is up for now -----------------> the page waits too
+ *     otherwise, and when in doubt ---------------------> the page is sent
  *
  * Other channels get every message, as a record of what happened.
  */
-import { dependentsOf, isMuted, type AlertFacts, type RoutingConfig } from '@trustmonitor/alerting';
+import type { AlertFacts } from '@trustmonitor/alerting';
+import { judgeWaitingPage, type Owed } from '@trustmonitor/alerting/routing';
 import { channelKindOf, type Channel } from '@trustmonitor/protocol';
+import { isFlapping } from '../../messages/kinds/flapping.ts';
+import { isUnrecordedPage } from '../../messages/kinds/notice.ts';
+import { asksForAnswer, groupMessages } from '../../messages/message.ts';
+import { buildStory, type GroupMessage, type Message } from '../../messages/story.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import { Reach } from '../../platform/teams/index.ts';
-import { isOpen, isWaiting, type Alert } from '../alerts/alert.ts';
-import { selectEarlierMessages, type ClaimedRow } from '../../recipients/channels/outbox-table.ts';
 import {
   dropMessage,
   HELD,
   type OutboxError,
   type Undelivered,
 } from '../../recipients/channels/outbox-errors.ts';
-import { isFlapping } from '../../messages/kinds/flapping.ts';
-import { groupMessages, isAcknowledgeable } from '../../messages/message.ts';
-import { buildStory, type GroupMessage, type Message } from '../../messages/story.ts';
+import type { ClaimedRow, OwedAlert } from '../../recipients/channels/outbox-table.ts';
+import { isOpen, isWaiting, type Alert } from '../alerts/alert.ts';
+import type { Directory } from './directory.ts';
+import { listOwedAlerts } from './enqueue.ts';
+import type { OutboxStore } from './outbox-store.ts';
 import { OVERDUE_POLL_MS, type OverduePages } from './overdue-pages.ts';
-import { isAnswerOwed, isStillFlapping, loadToldAlerts, type ToldDeps } from './told-alerts.ts';
+import { isAnswerOwed } from './told-alerts.ts';
 
 /** How often a held page checks whether its hold has ended. */
 const HELD_POLL_SECONDS = 10;
 /** The router has asked the question of a message that is this young. */
 const FRESH_MS = 1_000;
 
-export type Owed = 'now' | 'later' | 'never';
+interface Deps {
+  readonly store: Pick<OutboxStore, 'listEarlier'>;
+  readonly directory: Pick<Directory, 'loadAlerts' | 'findAlerts' | 'listFlapping' | 'readConfig'>;
+  readonly clock: Clock;
+  readonly overdue?: OverduePages;
+}
 
 /** A limited channel is a client's, and reports what happened. */
-export const wakesPeople = ({ type, only }: Channel): boolean =>
+const wakesPeople = ({ type, only }: Channel): boolean =>
   channelKindOf(type).traits.isPaging && only === undefined;
 
 /** A pager shows nothing when it is told to close an alert that it never had. */
-export const showsEveryRecovery = ({ type }: Channel): boolean =>
-  !channelKindOf(type).traits.mergesByKey;
-
-/** For a page whose alerts these are that still wait for an answer. */
-export function judgeWaiting(
-  waiting: readonly { readonly facts: AlertFacts }[],
-  config: RoutingConfig,
-  atMs: number,
-): Owed {
-  if (waiting.length === 0) return 'never';
-  const isHeld = waiting.every(({ facts }) => {
-    const about = dependentsOf(facts, config);
-    return about.length > 0 && about.every(({ monitor }) => isMuted(monitor, config, atMs));
-  });
-  return isHeld ? 'later' : 'now';
-}
+const showsEveryRecovery = ({ type }: Channel): boolean => !channelKindOf(type).traits.mergesByKey;
 
 /** Why a claimed message is not tried yet. */
 export interface Postponed {
@@ -61,9 +56,9 @@ export interface Postponed {
   readonly note?: OutboxError;
 }
 
-/** What the stored outbox may send of a message now, or why it sends nothing. */
+/** What may be sent of a message now, or why it sends nothing. */
 export async function findOwedNews(
-  deps: ToldDeps & { readonly clock: Clock; readonly overdue?: OverduePages },
+  deps: Deps,
   row: ClaimedRow,
   channel: Channel,
   news: Message,
@@ -90,31 +85,36 @@ interface Judged {
 }
 
 type Part = GroupMessage['alerts'][number];
-type Row = Pick<ClaimedRow, 'id' | 'channel'>;
+type Row = Pick<ClaimedRow, 'id' | 'channel' | 'owed'>;
 
 async function judgeMessage(
-  deps: ToldDeps,
+  { store, directory }: Deps,
   row: Row,
   channel: Channel,
   payload: Message,
   atMs: number,
 ): Promise<Judged> {
-  const load = (one: Message) => loadToldAlerts(deps, { ...row, payload: one }, Reach.ALL);
-  const told = await load(payload);
+  const told = await loadOwedAlerts(directory, row, payload);
   const waiting = told.filter(isWaiting);
-  const config = waiting.length > 0 && (await deps.stored.readRouting(waiting, atMs)).config;
+  const open = told.filter(isOpen);
+  const config = open.length === 0 ? null : await directory.readConfig(open, atMs);
   const judge = async (part: Part): Promise<Owed> => {
     if (isEnd(part))
-      return showsEveryRecovery(channel) && (await isUnheard(deps, row, part)) ? 'never' : 'now';
-    if (!isAcknowledgeable(part)) return 'now';
+      return showsEveryRecovery(channel) && (await isUnheard(store, row, part)) ? 'never' : 'now';
+    if (!asksForAnswer(part)) return 'now';
     // A storm has hundreds of parts, and nearly always all of them are owed.
-    const own = part === payload || waiting.length === told.length ? told : await load(part);
-    if (own.length === 0) return 'now';
+    const isWhole = part === payload || waiting.length === told.length;
+    const own = isWhole ? told : await loadOwedAlerts(directory, row, part);
     if (isFlapping(part) && !own.some(isOpen))
-      return (await isStillFlapping(deps.database, part.monitor.id)) ? 'later' : 'never';
-    if (own.some((one) => isFirstNews(part, one))) return 'now';
-    if (!config || !isAnswerOwed(own, buildStory(part).keys)) return 'never';
-    return judgeWaiting(own.filter(isWaiting), config, atMs);
+      return (await directory.listFlapping([part.monitor.id])).length > 0 ? 'later' : 'never';
+    if (own.length === 0) return 'now';
+    const recorded = listOwedAlerts(row.owed, part);
+    const unheard = own.filter((one) => isFirstNews(part, recorded, one));
+    const keys = recorded.map(({ key }) => key);
+    const owedFor = [...unheard, ...(isAnswerOwed(own, keys) ? own.filter(isWaiting) : [])];
+    return findSoonest(
+      owedFor.map((one) => (config ? judgeWaitingPage(one, row.channel, { config, atMs }) : 'now')),
+    );
   };
   const parts = listParts(payload);
   const verdicts: Owed[] = [];
@@ -122,34 +122,50 @@ async function judgeMessage(
   const left = parts.filter((_, i) => verdicts[i] !== 'never');
   const isCut = left.length > 0 && left.length < parts.length;
   return {
-    owed: (['now', 'later'] as const).find((one) => verdicts.includes(one)) ?? 'never',
+    owed: findSoonest(verdicts),
     payload: isCut ? groupMessages(left, Date.parse(payload.at)) : payload,
     waiting: waiting.map(({ facts }) => facts),
   };
+}
+
+const findSoonest = (all: readonly Owed[]): Owed =>
+  (['now', 'later'] as const).find((one) => all.includes(one)) ?? 'never';
+
+async function loadOwedAlerts(
+  directory: Deps['directory'],
+  row: Row,
+  payload: Message,
+): Promise<Alert[]> {
+  const told = await directory.loadAlerts({ ...row, payload });
+  const known = new Set(told.map(({ facts }) => facts.key));
+  const covered = listOwedAlerts(row.owed, payload).flatMap(({ standsFor = [] }) => standsFor);
+  return [...told, ...(await directory.findAlerts(covered.filter((key) => !known.has(key))))];
 }
 
 const listParts = (message: Message): readonly Part[] =>
   message.type === 'alerts.grouped' ? message.alerts : [message as Part];
 
 /** Whoever answered for its group had not heard of this outage, so its first page is still owed. */
-const isFirstNews = (part: Part, alert: Alert): boolean =>
-  part.type === 'incident.opened' &&
-  part.incident === alert.id &&
-  isOpen(alert) &&
-  alert.state?.acknowledged?.isInherited === true;
+function isFirstNews(part: Part, recorded: readonly OwedAlert[], alert: Alert): boolean {
+  const { key, monitor } = alert.facts;
+  // Its incident has another key than the outage had in memory.
+  const isContinued = isUnrecordedPage(part) && part.subjects.some((id) => id === monitor?.id);
+  const isFirst = recorded.some((one) => one.isFirst && (one.key === key || isContinued));
+  return isFirst && isOpen(alert) && alert.isAckInherited === true;
+}
 
 const isEnd = (part: Part): boolean => buildStory(part).alert === 'close';
 
 /** Whether the page that this recovery ends was queued for the channel, and nothing of its alert has arrived. */
-async function isUnheard({ database }: ToldDeps, { id }: Row, recovery: Part): Promise<boolean> {
+async function isUnheard(store: Deps['store'], { id }: Row, recovery: Part): Promise<boolean> {
   if (isFlapping(recovery)) return false;
   const { keys } = buildStory(recovery);
-  const earlier = await selectEarlierMessages(database, id, keys);
+  const earlier = await store.listEarlier(id, keys);
   if (earlier.some(({ mayHaveArrived }) => mayHaveArrived)) return false;
   // A reminder or an update follows a page that had other keys, such as that of its group.
   const paged = earlier
     .flatMap(({ payload }) => listParts(payload as Message))
-    .filter((part) => isAcknowledgeable(part) && !/\.(?:reminder|updated)$/.test(part.type))
+    .filter((part) => asksForAnswer(part) && !/\.(?:reminder|updated)$/.test(part.type))
     .flatMap((part) => buildStory(part).keys);
   return keys.every((key) => paged.includes(key));
 }

@@ -11,10 +11,10 @@ import {
 } from '../../recipients/channels/questions-table.ts';
 import { isAcknowledgeable } from '../../messages/message.ts';
 import { buildStory, type Message } from '../../messages/story.ts';
-import { findAddressee, reachToAnswer } from './addressee.ts';
+import { findAddressee } from './addressee.ts';
 import type { AskingMessage, QuestionStore } from './question-store.ts';
 import { alertsIn } from './team-message.ts';
-import { isAnswerOwed, loadToldAlerts, type ToldDeps } from './told-alerts.ts';
+import { isAnswerOwed, loadAnswerable, loadToldAlerts, type ToldDeps } from './told-alerts.ts';
 import { dropSuperseded } from './turns.ts';
 
 const MAX_PER_POLL = 20;
@@ -60,10 +60,7 @@ async function findMessage(deps: ToldDeps, question: OpenQuestion): Promise<Aski
       const later = new Set(await selectKeysToldLater(database, row.id));
       return dropSuperseded(payload, later) === null;
     },
-    async loadAlerts() {
-      const reach = await reachToAnswer(database, addressee);
-      return reach === null ? [] : loadToldAlerts(deps, row, reach);
-    },
+    loadAlerts: () => loadAnswerable(deps, row, addressee),
     askAgain: () => askAgain(database, question),
   };
 }

@@ -2,26 +2,20 @@
  * Fits a message to the teams whose channel or member gets it. The router has chosen them by what they
  * may see; this asks again at each attempt, since teams change while a message waits.
  */
-import { confine, type Selectable } from '@trustmonitor/protocol';
-import { selectSlo } from '../../alerting/slo/slos-table.ts';
-import type { Queryable } from '../../platform/store/database.ts';
-import { Reach } from '../../platform/teams/index.ts';
-import { selectWarningPage } from '../../alerting/warnings/warnings-table.ts';
+import type { Selectable } from '@trustmonitor/protocol';
+import { isIncident } from '../../messages/kinds/incident.ts';
+import { isNotice, type AnyNotice, type NoticeMessage } from '../../messages/kinds/notice.ts';
+import { groupMessages } from '../../messages/message.ts';
+import { fitToTeams, prepareAlert } from '../../messages/prepare.ts';
 import {
   buildStory,
   type Message,
   type AlertMessage,
   type GroupMessage,
 } from '../../messages/story.ts';
-import { BURN } from '../../messages/as-warning.ts';
-import { groupMessages } from '../../messages/message.ts';
-import { isIncident } from '../../messages/kinds/incident.ts';
-import { isWarning } from '../../messages/kinds/warning.ts';
-import { fitToTeams, prepareAlert } from '../../messages/prepare.ts';
 import { fitNotice, withhold } from '../../messages/withheld.ts';
-import { isInbound } from '../../messages/kinds/inbound.ts';
-import { selectAlert, selectLatestChange } from '../../messages/alerts-table.ts';
-import { isNotice, type AnyNotice, type NoticeMessage } from '../../messages/kinds/notice.ts';
+import type { Reach } from '../../platform/teams/index.ts';
+import type { Views } from './directory.ts';
 
 /** These are about what all teams rely on, and name no monitor, channel, page or person. */
 const COMMON_TOPICS: readonly NoticeMessage['topic'][] = [
@@ -55,70 +49,38 @@ interface Seen {
 }
 
 /** The message's alerts, without the monitors of other teams. */
-export async function alertsAsSeen(db: Queryable, message: Message, reach: Reach): Promise<Seen[]> {
-  const among = await reach.ids(db);
-  if (among === null) return alertsIn(message).map((alert) => ({ alert, isOwn: true, sees: null }));
-  const ids = alertsIn(message)
-    .filter(isWarning)
-    .map(({ warning }) => warning);
-  const warnings = await selectWarningPage(db, { id: ids, among, teams: reach.teams }, ids.length);
-  const own = new Set(warnings.flatMap((one) => (one.concernsOthers ? [] : [one.id])));
+export async function alertsAsSeen(views: Views, message: Message, reach: Reach): Promise<Seen[]> {
+  const alerts = alertsIn(message);
+  if (!reach.isLimited) return alerts.map((alert) => ({ alert, isOwn: true, sees: null }));
+  const among = await views.listMonitors(reach);
+  const own = await views.areOwn(alerts, reach, among);
   const sees = (id: string): boolean => among.includes(id);
-  const seen: Seen[] = [];
-  for (const one of alertsIn(message)) {
-    const alert = fitToTeams(one, sees);
-    const isOthers = isWarning(alert) && !own.has(alert.warning);
-    seen.push({ alert, sees, isOwn: !isOthers && (await isWithin(db, alert, reach, among)) });
-  }
-  return seen;
-}
-
-async function isWithin(db: Queryable, alert: AlertMessage, reach: Reach, among: string[]) {
-  if (isNotice(alert)) return concernsTeams(db, alert, reach, among);
-  if ('slo' in alert) {
-    if (alert.monitor !== null) return among.includes(alert.monitor);
-    const stored = await selectSlo(db, alert.slo);
-    // The last message of a deleted SLO holds only its id, as its key does.
-    if (stored === null) return alert.objective === null;
-    return reach.hasSelected(db, confine(stored.definition.selector, stored.claim));
-  }
-  const hasNoMonitor = isInbound(alert) || (isWarning(alert) && alert.kind === BURN);
-  return hasNoMonitor || among.includes(alert.monitor.id);
-}
-
-/** Whether it is about their private region, or leaves one of their monitors unchecked. */
-async function concernsTeams(db: Queryable, notice: AnyNotice, reach: Reach, among: string[]) {
-  const own = new Set(among);
-  for (const key of buildStory(notice).keys) {
-    const { monitor, covers = [] } = (await selectLatestChange(db, key))?.facts ?? {};
-    if (reach.has({ teams: monitor?.teams ?? [] }) || covers.some((id) => own.has(id))) return true;
-  }
-  return false;
+  return alerts.map((one, i) => ({ alert: fitToTeams(one, sees), sees, isOwn: own[i] === true }));
 }
 
 /** Never drops anything: what is not theirs arrives without its details. */
 export async function teamMessage(
-  db: Queryable,
+  views: Views,
   message: Message,
   reach: Reach,
   apiUrl: string,
 ): Promise<Message> {
   if (!reach.isLimited) return message;
-  if (isNotice(message)) return teamNotice(message, (await reach.ids(db)) ?? [], apiUrl);
+  if (isNotice(message)) return teamNotice(message, await views.listMonitors(reach), apiUrl);
   if (alertsIn(message).length === 0) return message;
-  return groupMessages(await fitAlerts(db, message, reach, apiUrl), Date.parse(message.at));
+  return groupMessages(await fitAlerts(views, message, reach, apiUrl), Date.parse(message.at));
 }
 
 export async function fitAlerts(
-  db: Queryable,
+  views: Views,
   message: Message,
   reach: Reach,
   apiUrl: string,
 ): Promise<GroupMessage['alerts']> {
   const fitted = [];
   const isTheirs = ({ teams = [] }: Selectable): boolean => reach.has({ teams });
-  for (const { alert, isOwn, sees } of await alertsAsSeen(db, message, reach)) {
-    const formerName = isOwn ? undefined : await findFormerName(db, alert, isTheirs);
+  for (const { alert, isOwn, sees } of await alertsAsSeen(views, message, reach)) {
+    const formerName = isOwn ? undefined : await findFormerName(views, alert, isTheirs);
     const prepared = prepareAlert(
       alert,
       sees ? { of: 'teams', sees, isOwn, formerName, apiUrl } : { of: 'everything' },
@@ -130,13 +92,12 @@ export async function fitAlerts(
 
 /** What the alert's monitor was called while it was theirs. */
 export async function findFormerName(
-  db: Queryable,
+  views: Views,
   alert: AlertMessage,
   wasTheirs: (monitor: Selectable) => boolean,
 ) {
   const [key = ''] = isIncident(alert) ? [alert.incident] : buildStory(alert).keys;
-  const { movedFrom = [] } = (await selectAlert(db, key)) ?? {};
-  return movedFrom.findLast(wasTheirs)?.name;
+  return (await views.listMoves(key)).findLast(wasTheirs)?.name;
 }
 
 function teamNotice(message: AnyNotice, among: readonly string[], apiUrl: string): Message {

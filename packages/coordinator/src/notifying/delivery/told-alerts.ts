@@ -16,8 +16,10 @@ import { keepWithin } from '../alerts/rights.ts';
 import type { OutboxRow } from '../../recipients/channels/outbox-table.ts';
 import { selectRoutedAlerts } from '../../messages/alerts-table.ts';
 import { selectContinuations } from '../../messages/carried-table.ts';
+import { isUnrecordedPage } from '../../messages/kinds/notice.ts';
 import { isAcknowledgeable } from '../../messages/message.ts';
 import { buildStory, type Message } from '../../messages/story.ts';
+import { reachToAnswer, type Addressee } from './addressee.ts';
 import { selectStormKeys } from './storm-table.ts';
 import { alertsIn } from './team-message.ts';
 
@@ -33,11 +35,26 @@ export async function loadToldAlerts(
   reach: Reach,
 ): Promise<Alert[]> {
   const { database, stored } = deps;
-  const named = await followFlapping(deps, await loadNamed(deps, payload as Message));
+  const listFlapping = (monitors: readonly string[]) => selectFlapping(database, monitors);
+  const named = await followFlapping(
+    stored,
+    await loadNamed(deps, payload as Message),
+    listFlapping,
+  );
   const keys = named.map(({ facts }) => facts.key);
   const storm = keys.length < 2 ? [] : await selectStormKeys(database, channel, keys);
   const all = withoutRepeats([...named, ...(await stored.find('key', storm))]);
   return keepWithin(stored, await withRoutedPeers(stored, all, channel), reach);
+}
+
+/** Those of the message that its reader may answer. */
+export async function loadAnswerable(
+  deps: ToldDeps,
+  row: Pick<OutboxRow, 'channel' | 'payload'>,
+  addressee: Addressee,
+): Promise<Alert[]> {
+  const reach = await reachToAnswer(deps.database, addressee);
+  return reach === null ? [] : loadToldAlerts(deps, row, reach);
 }
 
 /** Adds the members of their groups that are routed to the channel. */
@@ -57,32 +74,32 @@ export function isAnswerOwed(told: readonly Alert[], keys: readonly string[]): b
   });
 }
 
-export const isStillFlapping = async (db: Queryable, monitor: string): Promise<boolean> =>
-  (await selectFlapping(db, [monitor])).length > 0;
-
-async function selectFlapping(db: Queryable, monitors: readonly string[]): Promise<string[]> {
+export async function selectFlapping(
+  db: Queryable,
+  monitors: readonly string[],
+): Promise<string[]> {
   const keys = monitors.map((id) => `flapping/${id}`);
-  const alerts = keys.length === 0 ? [] : (await selectRoutedAlerts(db, keys)).values();
+  const alerts = (await selectRoutedAlerts(db, keys)).values();
   return [...alerts].flatMap(({ facts, over }) => (over === null && facts.monitor?.id) || []);
 }
 
 /** While a monitor flaps, its outages are one episode, so the present one replaces an earlier one. */
-async function followFlapping({ database, stored }: ToldDeps, alerts: Alert[]): Promise<Alert[]> {
+export async function followFlapping(
+  store: AlertStore,
+  alerts: readonly Alert[],
+  listFlapping: (monitors: readonly string[]) => Promise<string[]>,
+): Promise<Alert[]> {
   const findEnded = (one: Alert) =>
     !isOpen(one) && one.facts.kind === 'incident' ? one.facts.monitor?.id : undefined;
   const ended = alerts.flatMap((one) => findEnded(one) ?? []);
-  const present = await stored.find('monitor', await selectFlapping(database, ended));
+  const present = await store.find('monitor', await listFlapping(ended));
   const byMonitor = new Map(present.map((one) => [one.facts.monitor?.id ?? '', one]));
   return alerts.map((one) => byMonitor.get(findEnded(one) ?? '') ?? one);
 }
 
 async function loadNamed({ database, stored }: ToldDeps, payload: Message): Promise<Alert[]> {
   // The page of an unrecorded outage stands for the incident that continues it.
-  if (
-    payload.type === 'monitoring.failing' &&
-    'topic' in payload &&
-    payload.topic === 'outage.unrecorded'
-  )
+  if (isUnrecordedPage(payload))
     return stored.find(
       'id',
       await selectContinuations(database, payload.subjects, Date.parse(payload.at)),

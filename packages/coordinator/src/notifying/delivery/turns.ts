@@ -1,5 +1,5 @@
 /**
- * The order of one channel's messages about the same thing, in the outbox and past it.
+ * The order of one channel's messages about the same thing.
  *
  * A message waits for the earlier ones, but not for long. One that keeps failing yields its turn after
  * each failure, and so does one whose confirmation is long in coming. A retry that hangs before it has sent

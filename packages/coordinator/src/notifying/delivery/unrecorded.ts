@@ -2,26 +2,26 @@
  * What a service has accepted, until the outbox has that on record. A write that fails is repeated, and never the
  * message: a starved coordinator would send the same text again and again.
  */
-import type { Delivery } from '@trustmonitor/channels';
 import type { ClaimedRow } from '../../recipients/channels/outbox-table.ts';
+import type { Outcome } from './outbox-store.ts';
 
-interface Outcome {
+interface Unwritten {
   row: ClaimedRow;
-  readonly delivery: Delivery;
+  readonly delivery: Outcome;
   writing: Promise<void> | null;
 }
 
 export class UnrecordedDeliveries {
-  readonly #write: (row: ClaimedRow, delivery: Delivery) => Promise<void>;
+  readonly #write: (row: ClaimedRow, delivery: Outcome) => Promise<void>;
   /** By message. */
-  readonly #outcomes = new Map<string, Outcome>();
+  readonly #outcomes = new Map<string, Unwritten>();
 
-  constructor(write: (row: ClaimedRow, delivery: Delivery) => Promise<void>) {
+  constructor(write: (row: ClaimedRow, delivery: Outcome) => Promise<void>) {
     this.#write = write;
   }
 
   /** Keeps it if the write rejects. */
-  record(row: ClaimedRow, delivery: Delivery): Promise<void> {
+  record(row: ClaimedRow, delivery: Outcome): Promise<void> {
     const outcome = { row, delivery, writing: null };
     this.#outcomes.set(row.id, outcome);
     return this.#attempt(outcome);
@@ -47,7 +47,7 @@ export class UnrecordedDeliveries {
       if (outcome.writing === null) await this.#attempt(outcome);
   }
 
-  #attempt(outcome: Outcome): Promise<void> {
+  #attempt(outcome: Unwritten): Promise<void> {
     outcome.writing ??= this.#write(outcome.row, outcome.delivery)
       .then(() => void this.#outcomes.delete(outcome.row.id))
       .finally(() => (outcome.writing = null));

@@ -1,12 +1,14 @@
 /** One time without a database that can be written: the loop, the router and the outbox, over memory. */
+import type { AlertsInMemory } from '../delivery/ack-link.ts';
 import type { SentPages } from '../repair/sent-pages.ts';
 import { AlertRouter } from '../routing/router.ts';
 import type { DirectDeps } from '../self-monitoring/notices/database-away.ts';
 import { Checks, type ChecksDeps } from './checks.ts';
 import type { Duties } from './duties.ts';
-import { MemoryOutbox } from './memory-outbox.ts';
+import { memoryDirectory } from './memory-directory.ts';
 import { MemoryStore } from './memory-store.ts';
 import type { News, Page } from './news.ts';
+import { SharedOutbox } from './shared-outbox.ts';
 import type { QueuedMessage } from './snapshot-table.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Unstored } from './unstored.ts';
@@ -16,6 +18,7 @@ import type { CalmDeps } from '../../platform/runtime/calm.ts';
 export interface EpisodeDeps
   extends CalmDeps, DirectDeps, Omit<ChecksDeps, 'store' | 'warnings' | 'onChanges'> {
   readonly snapshot: () => Snapshot;
+  readonly alerts: AlertsInMemory;
   readonly sent: SentPages;
   readonly unstored: Unstored;
   /** Gives news to every coordinator, this one included. */
@@ -32,7 +35,7 @@ export interface Obstacle {
 
 export class Episode {
   readonly store: MemoryStore;
-  readonly outbox: MemoryOutbox;
+  readonly outbox: SharedOutbox;
   readonly checks: Checks;
   obstacle: Obstacle;
   readonly #deps: EpisodeDeps;
@@ -49,7 +52,13 @@ export class Episode {
     this.#deps = deps;
     this.obstacle = obstacle;
     this.store = store;
-    this.outbox = new MemoryOutbox({ ...deps, store, onPage: (page) => publish([page]) });
+    const directory = memoryDirectory({ ...deps, store });
+    this.outbox = new SharedOutbox({
+      ...deps,
+      store,
+      directory,
+      onPage: (page) => publish([page]),
+    });
     this.checks = new Checks({
       ...deps,
       store,

@@ -3,7 +3,7 @@ import type { AlertState } from '@trustmonitor/alerting/routing';
 import { parseTimestamp } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import type { Memberships } from '../../platform/teams/index.ts';
+import { reachOf, type Memberships } from '../../platform/teams/index.ts';
 import {
   isOpen,
   readAck,
@@ -15,6 +15,7 @@ import {
   type Answer,
 } from '../alerts/alert.ts';
 import { findAlertId } from '../alerts/kinds.ts';
+import { keepWithin } from '../alerts/rights.ts';
 import type { KeyedDelivery } from '../../recipients/channels/deliveries-table.ts';
 import type { AlertsInMemory, LinkedMessage } from '../delivery/ack-link.ts';
 import { withRoutedPeers } from '../delivery/told-alerts.ts';
@@ -24,7 +25,7 @@ import type { Person } from '../../recipients/on-call/people.ts';
 import type { ListedWarning } from '../../alerting/warnings/warnings-table.ts';
 import type { Episode } from './episode.ts';
 import { toAlertAck, type Ack } from './news.ts';
-import { holdsFor, mayAnswer, recallAddressee } from './rights.ts';
+import { recallAddressee, recallReach } from './rights.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Unstored } from './unstored.ts';
 import { recallWarnings } from './warnings.ts';
@@ -132,13 +133,11 @@ export class MemoryAlerts implements AlertsInMemory {
       this.#deps.episode()?.outbox.pages.get(id) ?? snapshot.queued.find((one) => one.id === id);
     const addressee = sent && recallAddressee(snapshot, sent.channel);
     if (!sent || !addressee) return null;
-    const token = addressee.person?.token ?? visitor;
     const all = await withRoutedPeers(this, this.#follow(this.#read(sent.keys)), sent.channel);
-    const alerts = all.filter(({ facts }) =>
-      token === undefined
-        ? mayAnswer(sent.channel, facts, snapshot)
-        : holdsFor(token, 'incidents:write', facts, snapshot),
-    );
+    const isClient = addressee.stored.definition.only !== undefined;
+    const own = isClient ? null : recallReach(snapshot, sent.channel, 'incidents:write');
+    const reach = addressee.person === null && visitor ? reachOf(visitor, 'incidents:write') : own;
+    const alerts = reach === null ? [] : await keepWithin(this, all, reach);
     return { addressee, atMs: sent.atMs, alerts };
   }
 
@@ -169,7 +168,8 @@ export class MemoryAlerts implements AlertsInMemory {
   #findState(key: string): AlertState | undefined {
     const { episode, snapshot } = this.#deps;
     const store = this.isRouting || this.#isUnrecorded(key) ? episode()?.store : undefined;
-    const alert = store?.findAlert(key) ?? snapshot().state.alerts.get(key);
+    const alert =
+      store?.findAlert(key) ?? snapshot().state.alerts.get(key) ?? snapshot().ended.get(key);
     if (alert?.facts.kind !== 'flapping') return alert;
     const outage = store?.findOutage(alert.facts.monitor?.id ?? '');
     return outage && this.#findState(outage.facts.key);
@@ -195,6 +195,7 @@ export class MemoryAlerts implements AlertsInMemory {
       message,
       state,
       ack: hasEnded || own?.act !== undefined ? null : ack,
+      isAckInherited: (own ?? acknowledged)?.isInherited === true,
       ackEvent: 0,
       resolvedAtMs: over?.atMs ?? recoveredAtMs ?? null,
       isUnrecorded: this.#isUnrecorded(facts.key),

@@ -5,6 +5,7 @@ import { formatTimestamp, type Monitor, type Uuid7 } from '@trustmonitor/protoco
 import type { Actor } from '../../platform/store/audit.ts';
 import type { IncidentMessage } from '../../messages/kinds/incident.ts';
 import type { Message } from '../../messages/story.ts';
+import type { NewMessage } from '../../recipients/channels/outbox-table.ts';
 import type { SentMessage } from '../repair/sent-pages.ts';
 import type { FiringNotice } from '../self-monitoring/notices/notices.ts';
 import type { StoredWarning } from '../../alerting/warnings/warnings-table.ts';
@@ -53,8 +54,8 @@ export function toAlertAck({ actor, name, note, atMs, untilMs }: Ack): AlertAck 
   return { by: actor.name, name, note, at: formatTimestamp(atMs), ...end };
 }
 
-/** A message that goes past the outbox. */
-export interface Page {
+/** A message of an outbox in memory. */
+export interface Page extends Pick<NewMessage, 'owed' | 'recipients'> {
   readonly type: 'page';
   readonly id: string;
   readonly channel: string;

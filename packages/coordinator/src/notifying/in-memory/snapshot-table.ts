@@ -2,7 +2,8 @@
 import type { Question } from '@trustmonitor/channels';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows, polled } from '../../platform/store/has-rows.ts';
-import type { Message } from '../../messages/story.ts';
+import { SELF_CHECK_CHANNEL } from '../../recipients/channels/outbox-table.ts';
+import type { WaitingMessage } from '../delivery/memory-outbox.ts';
 
 const MAX_MESSAGES = 5_000;
 
@@ -41,7 +42,7 @@ export interface QueuedMessage {
   readonly atMs: number;
   readonly deliveredAtMs: number | null;
   /** Null once it is delivered or given up. */
-  readonly waiting: Message | null;
+  readonly waiting: WaitingMessage | null;
   readonly questions: readonly Question[];
 }
 
@@ -50,6 +51,17 @@ export async function selectLastMessageNumber(db: Queryable): Promise<number> {
     "select pg_sequence_last_value(pg_get_serial_sequence('outbox', 'number')) as number",
   );
   return Number(rows[0]?.number ?? 0);
+}
+
+/** The keys of the messages that have waited for less than an hour. One for a dead channel must not be copied for days. */
+export async function selectWaitingKeys(db: Queryable): Promise<string[]> {
+  const { rows } = await db.query<{ key: string }>(
+    `select distinct unnest(keys) as key from outbox
+      where delivered_at is null and given_up_at is null and channel <> $1
+        and created_at > $now - interval '1 hour' limit $2`,
+    [SELF_CHECK_CHANNEL, MAX_MESSAGES],
+  );
+  return rows.map(({ key }) => key);
 }
 
 /** The newest messages about these alerts, oldest first. */
@@ -64,7 +76,11 @@ export async function selectQueued(
             (extract(epoch from delivered_at) * 1000)::float8 as "deliveredAtMs",
             array(select jsonb_build_object('recipient', q.recipient, 'reference', q.reference)
                     from outbox_question q where q.message = recent.id) as questions
-       from (select *, payload as waiting from outbox where delivered_at is null and given_up_at is null
+       from (select *, jsonb_build_object('id', id, 'channel', channel, 'keys', keys, 'payload', payload, 'owed', owed,
+                       'number', number::text, 'recipients', recipients, 'unconfirmed', unconfirmed,
+                       'isRedial', is_redial, 'hasClosed', has_closed, 'isInbound', is_inbound,
+                       'createdAtMs', extract(epoch from created_at) * 1000) as waiting
+               from outbox where delivered_at is null and given_up_at is null
              union all
              select *, null from outbox where (delivered_at is not null or given_up_at is not null)
                 and coalesce(delivered_at, given_up_at) >= $2) as recent

@@ -17,6 +17,7 @@ import { selectMemberships, type Memberships } from '../../platform/teams/index.
 import {
   selectAlertEvents,
   selectAlertMessages,
+  selectRoutedAlerts,
   selectRoutingState,
 } from '../../messages/alerts-table.ts';
 import type { AlertMessage } from '../../messages/story.ts';
@@ -37,6 +38,7 @@ import {
   selectAlertVersion,
   selectLastMessageNumber,
   selectQueued,
+  selectWaitingKeys,
   type QueuedMessage,
 } from './snapshot-table.ts';
 import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
@@ -75,6 +77,8 @@ interface Alerts {
   /** The number of the newest message in the outbox. */
   readonly lastMessage: number;
   readonly queued: readonly QueuedMessage[];
+  /** The alerts that the router is done with, while a batch or the outbox still has a message about them. */
+  readonly ended: RoutingState['alerts'];
 }
 
 export type Snapshot = Settings & Alerts;
@@ -153,7 +157,7 @@ export class SnapshotReader extends BackgroundJob<TaskDeps & CalmDeps> {
     if (hasNewAlerts || events.length > 0 || (hasNewSettings && state.alerts.size > 0)) {
       await this.#keep(await readAlerts(database, clock()));
     } else if (queued.some(({ waiting }) => waiting !== null)) {
-      await this.#keep({ version, queued: await readQueued(database, state, clock()) });
+      await this.#keep({ version, ...(await readQueued(database, state, clock())) });
     }
     const restMs = this.#isStorm ? REST_FACTOR * (performance.now() - beganAt) : 0;
     return Math.max(this.plan.everyMs, Math.min(LONGEST_REST_MS, restMs));
@@ -195,27 +199,39 @@ async function readAlerts(db: Queryable, nowMs: number): Promise<Alerts> {
   const version = await selectAlertVersion(db);
   const events = await selectAlertEvents(db, MAX_EVENTS);
   const state = await selectRoutingState(db);
-  const ids = new Set([...events.map(({ id }) => id), ...listEventIds(state)]);
+  const { queued, ended } = await readQueued(db, state, nowMs);
+  const all = { ...state, alerts: new Map([...ended, ...state.alerts]) };
+  const ids = new Set([...events.map(({ id }) => id), ...listEventIds(all)]);
   return {
     version,
     state,
     events,
+    queued,
+    ended,
     messages: await selectAlertMessages(db, [...ids]),
-    subjects: await selectSubjects(db, subjectsOf(state, events)),
+    subjects: await selectSubjects(db, subjectsOf(all, events)),
     conditions: await readConditions(db, state, events),
     warnings: await selectWarningPage(db, { state: 'open' }, MAX_WARNINGS),
     lastMessage: await selectLastMessageNumber(db),
-    queued: await readQueued(db, state, nowMs),
   };
 }
 
-function readQueued(
+async function readQueued(
   db: Queryable,
-  { alerts }: RoutingState,
+  { alerts, groups }: RoutingState,
   nowMs: number,
-): Promise<QueuedMessage[]> {
-  const sinceMs = [...alerts.values()].reduce((ms, one) => Math.min(ms, one.openedAtMs), nowMs);
-  return selectQueued(db, [...alerts.keys()], Math.max(sinceMs, nowMs - LINK_DAYS * DAY_MS));
+): Promise<Pick<Alerts, 'queued' | 'ended'>> {
+  const batched = [...groups.values()].flatMap(({ pending }) => pending.map(({ alert }) => alert));
+  const named = [...batched, ...(await selectWaitingKeys(db))];
+  const gone = named.filter((key) => !alerts.has(key));
+  const ended = await selectRoutedAlerts(db, gone, { hasEnded: true });
+  const all = [...alerts.values(), ...ended.values()];
+  const sinceMs = all.reduce((ms, one) => Math.min(ms, one.openedAtMs), nowMs);
+  const keys = all.map(({ facts }) => facts.key);
+  return {
+    ended,
+    queued: await selectQueued(db, keys, Math.max(sinceMs, nowMs - LINK_DAYS * DAY_MS)),
+  };
 }
 
 /** The events whose messages the router may still send. */

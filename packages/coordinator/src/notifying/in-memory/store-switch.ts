@@ -54,7 +54,7 @@ const REPEAT_TICKS = 6;
 
 export interface StoreSwitchDeps
   extends
-    Omit<EpisodeDeps, 'snapshot' | 'copies' | 'publish' | 'loop'>,
+    Omit<EpisodeDeps, 'snapshot' | 'alerts' | 'copies' | 'publish' | 'loop'>,
     Omit<EarlierStartDeps, 'keyRings'> {
   readonly keyRings: EpisodeDeps['keyRings'] & EarlierStartDeps['keyRings'];
   readonly loop: () => DecisionLoop;
@@ -261,7 +261,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     }
     await episode.route(duties);
     await inheritAcks(this.alerts, episode.store.takeInheritedAcks(), clock());
-    await this.#send(episode);
+    this.#send(episode);
   }
 
   #begin(obstacle: Obstacle): Episode {
@@ -272,17 +272,21 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     direct.keepsOutages = true;
     const parts = {
       snapshot: () => this.#snapshots.current,
+      alerts: this.alerts,
       copies: this.#copies,
       publish: (news: readonly News[]) => this.#publish(news),
     };
     return new Episode({ ...this.deps, ...parts }, obstacle);
   }
 
-  #send({ outbox, obstacle }: Episode): Promise<void> {
+  /** A slow receiver must not delay the next step. */
+  #send({ outbox, obstacle }: Episode): void {
     const isFirst =
       this.#duties?.isFirst !== false &&
       !expectsEarlierPeer(this.deps.sender.coordinator, this.#peers.list());
-    return outbox.sendDue({ isFirst, waitMs: this.#silenceMs }, obstacle.why);
+    outbox
+      .sendDue({ isFirst, waitMs: this.#silenceMs }, obstacle.why)
+      .catch((error: unknown) => this.fail(error));
   }
 
   async #windDown(peers: readonly Presence[], now: number): Promise<void> {
@@ -291,7 +295,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     this.#endingSince ??= now;
     if (isRoutedByPeer(peers)) episode.store.leaveStoredAlerts();
     await episode.flush();
-    await this.#send(episode);
+    this.#send(episode);
     if (episode.outbox.isSettled || now - this.#endingSince >= this.#silenceMs / 2)
       await this.#end();
   }

@@ -10,22 +10,26 @@ import type { Page } from './news.ts';
 
 /** One that is delivered joins the history, and keeps its link valid. Any other is left for the outbox to send. */
 export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promise<void> {
-  const rows = pages.map(({ id, channel, payload, atMs, deliveredAtMs, questions }) => ({
-    ...prepareMessage([channel], payload),
-    id,
-    channel,
-    questions,
-    at: new Date(atMs),
-    delivered: deliveredAtMs === null ? null : new Date(deliveredAtMs),
-  }));
+  const rows = pages.map(
+    ({ id, channel, payload, atMs, deliveredAtMs, questions, owed, recipients }) => ({
+      ...prepareMessage([channel], payload),
+      id,
+      channel,
+      questions,
+      owed,
+      recipients,
+      at: new Date(atMs),
+      delivered: deliveredAtMs === null ? null : new Date(deliveredAtMs),
+    }),
+  );
   await tx.query(
     `with stored as (
-     insert into outbox (id, channel, incident, incidents, keys, payload, created_at, delivered_at, attempts, next_attempt_at)
+     insert into outbox (id, channel, incident, incidents, keys, payload, owed, recipients, created_at, delivered_at, attempts, next_attempt_at)
      select m.id, channel, case when cardinality(incidents) = 1 then incidents[1] end,
-            case when cardinality(incidents) > 1 then incidents end, keys, payload, at, delivered, 1, $now
+            case when cardinality(incidents) > 1 then incidents end, keys, payload, owed, recipients, at, delivered, 1, $now
        from rows from (jsonb_to_recordset($1::jsonb) as (
               id uuid, channel text, incidents uuid[], keys text[], payload jsonb, at timestamptz,
-              delivered timestamptz)) with ordinality as m
+              delivered timestamptz, owed jsonb, recipients text[])) with ordinality as m
       order by at, ordinality
      on conflict (id) do update
        set delivered_at = excluded.delivered_at, given_up_at = null, last_error = null, error_code = null, phase = null

@@ -3,11 +3,11 @@
  * `outage.unrecorded`, because there is nothing yet that an incident's links could lead to.
  */
 import { randomUUID } from 'node:crypto';
-import type { AlertFacts, RoutingConfig } from '@trustmonitor/alerting';
+import type { RoutingConfig } from '@trustmonitor/alerting';
 import { receiversOf, type AlertState } from '@trustmonitor/alerting/routing';
-import { isSelected, type Selectable, type Selector } from '@trustmonitor/protocol';
-import { listSome } from '../../platform/runtime/text.ts';
-import { reachOf } from '../../platform/teams/index.ts';
+import { isSelected, type Selector } from '@trustmonitor/protocol';
+import { countOthers } from '../../messages/group-words.ts';
+import type { Acknowledgement, NamedMonitor } from '../../messages/kind.ts';
 import {
   describeOwnState,
   isAllClear,
@@ -21,20 +21,18 @@ import {
   type NoticeMessage,
   type UnrecordedOutage,
 } from '../../messages/kinds/notice.ts';
-import type { Acknowledgement, NamedMonitor } from '../../messages/kind.ts';
-import { nameAcknowledger } from '../../messages/story-facts.ts';
-import { limitAlert } from '../../messages/limited.ts';
 import { prepareAlert } from '../../messages/prepare.ts';
-import { groupMessages, isAcknowledgeable } from '../../messages/message.ts';
-import type { AlertMessage, Message } from '../../messages/story.ts';
+import { nameAcknowledger } from '../../messages/story-facts.ts';
+import type { Message } from '../../messages/story.ts';
 import { addToolLinks } from '../../messages/tool-links.ts';
-import { withhold } from '../../messages/withheld.ts';
+import { listSome } from '../../platform/runtime/text.ts';
+import { readChannelId } from '../../recipients/channels/former-table.ts';
+import type { NewMessage } from '../../recipients/channels/outbox-table.ts';
+import { prepareDraft, prepareMessage, recordOwed, type Queued } from '../delivery/enqueue.ts';
 import type { FiringNotice } from '../self-monitoring/notices/notices.ts';
 import type { Page } from './news.ts';
-import { concerns, holdsFor, recallAddressee } from './rights.ts';
+import { recallAddressee, recallReach } from './rights.ts';
 import type { Snapshot } from './snapshot.ts';
-import { countOthers } from '../../messages/group-words.ts';
-import { readChannelId } from '../../recipients/channels/former-table.ts';
 
 const MAX_DESCRIBED = 5;
 const REPEATS: Readonly<Record<string, string>> = {
@@ -43,10 +41,10 @@ const REPEATS: Readonly<Record<string, string>> = {
 };
 
 /** One notification about one alert. */
-export interface Line {
+export interface Line extends Queued {
   readonly mark: string;
-  readonly alert: AlertState;
-  readonly message: AlertMessage;
+  /** As it was then. Undefined if it had ended before the database was lost. */
+  readonly alert: AlertState | undefined;
   readonly isUnrecorded: boolean;
 }
 
@@ -60,101 +58,66 @@ export interface PageContext {
   readonly apiUrl: string;
 }
 
-export interface WrittenPage {
-  readonly page: Page;
-  /** Whether its reader may acknowledge anything in it. */
-  readonly isAsking: boolean;
-}
-
-export function writePages(lines: readonly Line[], context: PageContext): WrittenPage[] {
-  const { snapshot, config, atMs } = context;
-  const channel = readChannelId(context.channel);
-  const addressee = recallAddressee(snapshot, context.channel);
-  const [token, only] = [addressee?.person?.token, addressee?.stored.definition.only];
-  const may = (scope: 'incidents:read' | 'incidents:write', facts: AlertFacts): boolean =>
-    token === undefined
-      ? concerns(channel, facts, config)
-      : holdsFor(token, scope, facts, snapshot);
-  const isSeen = (line: Line): boolean => may('incidents:read', line.alert.facts);
-  const seesAll =
-    token === undefined
-      ? config.channels.get(channel)?.teams === undefined
-      : reachOf(token, 'incidents:read')?.isLimited === false;
-  const wasTheirs = (monitor: Selectable): boolean =>
-    token === undefined
-      ? config.channels.get(channel)?.teams?.some((one) => isSelected(monitor, one)) === true
-      : reachOf(token, 'incidents:read')?.has({ teams: monitor.teams ?? [] }) === true;
-  const prepare = (line: Line) => {
-    const { facts, movedFrom } = line.alert;
-    const isOwn = isSeen(line);
-    const sees = (id: string): boolean => may('incidents:read', { ...facts, covers: [id] });
-    const formerName = movedFrom?.findLast(wasTheirs)?.name;
-    const view = { of: 'teams', sees, isOwn, formerName, apiUrl: context.apiUrl } as const;
-    return prepareAlert(line.message, seesAll && isOwn ? { of: 'everything' } : view) ?? [];
-  };
+export function writePages(lines: readonly Line[], context: PageContext): Page[] {
+  const { channel, snapshot, config, atMs } = context;
+  const reach = recallReach(snapshot, channel, 'incidents:read');
+  // A notice is withheld as a whole, so the outages of other teams get their own.
+  const isSeen = ({ message }: Line): boolean =>
+    isIncident(message) &&
+    reach?.has({ teams: snapshot.memberships.get(message.monitor.id) ?? [] }) === true;
   const runs = splitIntoRuns(lines, (line) =>
     line.isUnrecorded
       ? `${line.message.type} ${isSeen(line)} ${'reopens' in line.message} ${JSON.stringify(findAck(line))}`
       : '',
   );
   return runs.flatMap((run) => {
-    const [first] = run;
-    const isOver = first.message.type === 'incident.resolved';
-    const payloads = only
-      ? writeLimited(run, only, context)
-      : first.isUnrecorded
-        ? describeOutages(run, context).map((one) =>
-            isSeen(first) ? one : withhold(one, context.apiUrl),
-          )
-        : [groupMessages(run.flatMap(prepare), atMs)];
+    const isOver = run[0].message.type === 'incident.resolved';
+    const messages = run[0].isUnrecorded
+      ? writeUnrecorded(run, context)
+      : [prepareDraft({ channel, alerts: run }, config, atMs)];
     const awaited = run.filter(
-      (line) => line.isUnrecorded && (isOver || wantsRecovery(line, channel)),
+      (line) => line.isUnrecorded && (isOver || wantsRecovery(line, readChannelId(channel))),
     );
-    return payloads.map((payload) => ({
-      page: {
-        type: 'page',
-        id: randomUUID(),
-        channel: context.channel,
-        payload,
-        atMs,
-        keys: run.map(({ alert }) => alert.facts.key),
-        marks: run.map(({ mark }) => mark),
-        notices: awaited.flatMap(toNotice),
-        isOver,
-        deliveredAtMs: null,
-      },
-      isAsking:
-        !only &&
-        run.some(
-          (line) => isAcknowledgeable(line.message) && may('incidents:write', line.alert.facts),
-        ),
+    return messages.map(({ payload, owed, recipients }) => ({
+      type: 'page',
+      id: randomUUID(),
+      channel,
+      payload: payload as Message,
+      owed,
+      recipients,
+      atMs,
+      keys: run.map(({ item }) => item.alert),
+      marks: run.map(({ mark }) => mark),
+      notices: awaited.flatMap(toNotice),
+      isOver,
+      deliveredAtMs: null,
     }));
   });
 }
 
 type Run = [Line, ...Line[]];
 
-function writeLimited(run: Run, only: Selector, context: PageContext): Message[] {
-  const { config, atMs } = context;
-  const isTheirs = (monitor?: Selectable | null): boolean =>
-    Boolean(monitor && isSelected(monitor, only));
-  const findOwn = (id: string) => [config.subjects.get(id)?.monitor].find(isTheirs);
-  const prepare = ({ message, alert }: Line) =>
-    prepareAlert(message, {
-      of: 'limited',
-      findOwn,
-      formerName: alert.movedFrom?.findLast(isTheirs)?.name,
-    });
-  if (run[0].isUnrecorded) {
-    const [first, ...others] = run.flatMap((line) => {
-      const message = prepare(line);
-      return message === null || message.type === 'alert.withheld' ? [] : { ...line, message };
-    });
-    const notices = first ? describeOutages([first, ...others], { ...context, why: null }) : [];
-    return notices.flatMap((one) => limitAlert(one, (id) => Boolean(findOwn(id))) ?? []);
-  }
-  const alerts = run.flatMap((line) => prepare(line) ?? []);
-  return alerts.length === 0 ? [] : [groupMessages(alerts, atMs)];
+function writeUnrecorded(run: Run, context: PageContext): NewMessage[] {
+  const { channel, snapshot, config } = context;
+  const only = recallAddressee(snapshot, channel)?.stored.definition.only;
+  const notices = only ? describeForClient(run, only, context) : describeOutages(run, context);
+  return notices.map((notice) => {
+    const about = run.flatMap(({ item, message }) =>
+      isIncident(message) ? { item, message: { ...notice, subjects: [message.monitor.id] } } : [],
+    );
+    return { ...prepareMessage([channel], notice), owed: recordOwed(channel, about, config) };
+  });
+}
+
+/** A notice is made of words, from which the builder can take nothing out. So it is written from what the client may read. */
+function describeForClient(run: Run, only: Selector, context: PageContext): NoticeMessage[] {
+  const findOwn = (id: string) =>
+    [context.config.subjects.get(id)?.monitor].find((one) => one && isSelected(one, only));
+  const [first, ...others] = run.flatMap((line) => {
+    const message = prepareAlert(line.message, { of: 'limited', findOwn });
+    return message === null || message.type === 'alert.withheld' ? [] : { ...line, message };
+  });
+  return first ? describeOutages([first, ...others], { ...context, why: null }) : [];
 }
 
 /** Keeps the order. */
@@ -179,7 +142,7 @@ const nameMonitor = ({ name, group, qualifier = group }: NamedMonitor): string =
   qualifier === undefined ? name : `${name} (${qualifier})`;
 
 function toNotice({ alert, message }: Line): FiringNotice[] {
-  if (!isIncident(message)) return [];
+  if (!isIncident(message) || alert === undefined) return [];
   const { monitor, verdict, reason, others } = message;
   const detail = `${nameMonitor(monitor)} is ${describeVerdict(verdict)}${countOthers(others?.down)}${reason === '' ? '' : ` (${reason})`}`;
   const sinceMs = alert.openedAtMs;

@@ -8,6 +8,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Reach } from '../../platform/teams/index.ts';
+import { storedViews } from '../delivery/stored-directory.ts';
 import { alertsAsSeen } from '../delivery/team-message.ts';
 import { isIncident, type IncidentMessage } from '../../messages/kinds/incident.ts';
 import { LocalTime } from '../../messages/local-time.ts';
@@ -60,6 +61,6 @@ async function readOutages(db: Queryable, reach: Reach): Promise<IncidentMessage
     Object.assign(message, { monitor: { ...message.monitor, ...place } }),
   );
   const all = { type: 'alerts.grouped', at: formatTimestamp(0), summary: '', alerts } as const;
-  const seen = await alertsAsSeen(db, all, reach);
+  const seen = await alertsAsSeen(storedViews(db), all, reach);
   return seen.flatMap(({ alert, isOwn }) => (isOwn && isIncident(alert) ? [alert] : []));
 }

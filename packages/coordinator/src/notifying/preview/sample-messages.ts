@@ -15,6 +15,7 @@ import { selectMonitor } from '../../platform/store/monitors.ts';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
 import { Reach } from '../../platform/teams/index.ts';
 import { limitedMessage } from '../delivery/limited-message.ts';
+import { storedViews } from '../delivery/stored-directory.ts';
 import { restateIncident } from '../../messages/announce.ts';
 import { placeMonitor } from '../../messages/kinds/which-monitor.ts';
 import { LocalTime } from '../../messages/local-time.ts';
@@ -60,7 +61,7 @@ export async function sampleMessages(
   for (const step of steps) {
     const atMs = step.resolvedAtMs ?? openedAtMs;
     const whole = placeMonitor(restateIncident(step, atMs, { apiUrl, runbook }), config);
-    const seen = await limitedMessage(db, whole, only, Reach.ALL);
+    const seen = await limitedMessage(storedViews(db), whole, only, Reach.ALL);
     if (seen === null) continue;
     const { title, lead, facts, links } = buildStory(seen, new LocalTime(atMs, timezone));
     messages.push({ title, lead, facts: [...facts], links: [...links] });

@@ -62,13 +62,15 @@ export class SentPages {
     return this.#messages.get(id)?.outcome === 'delivered';
   }
 
+  mayHaveArrived(id: string): boolean {
+    return this.#messages.has(id);
+  }
+
   /** What has arrived at a channel since this time. */
-  listDelivered(channel: string, sinceMs: number): IncidentMessage[] {
-    return [...this.#messages.values()]
-      .filter(
-        (one) => one.channel === channel && one.outcome === 'delivered' && one.sentAtMs >= sinceMs,
-      )
-      .flatMap(listIncidents);
+  listDelivered(channel: string, sinceMs: number): SentMessage[] {
+    return [...this.#messages.values()].filter(
+      (one) => one.channel === channel && one.outcome === 'delivered' && one.sentAtMs >= sinceMs,
+    );
   }
 
   /** By monitor, the last message to a channel, unless that was a recovery. */

@@ -16,7 +16,8 @@ import { selectRemovedPeople, selectWrittenChannels } from './review-table.ts';
 export type Party = Pick<ReviewRow, 'id' | 'kind' | 'name' | 'monitor' | 'isDeleted' | 'timezone'>;
 
 export interface Recipient {
-  readonly inbox: Inbox;
+  /** By today's settings. Null if it is not paged. */
+  readonly inbox: Inbox | null;
   readonly timezone: string;
   /** As the reader may see it. */
   readonly shown: Party;
@@ -24,7 +25,7 @@ export interface Recipient {
 
 export interface Recipients {
   readonly countsChats: boolean;
-  /** The channels whose messages are never pages. */
+  /** The channels that today's settings do not page. */
   readonly unpaged: readonly string[];
   /** Undefined for a channel of which nothing is known any more. */
   readonly find: (channel: string) => Recipient | undefined;
@@ -63,13 +64,13 @@ export async function loadRecipients(
     const { timezone = usualZone } = channel;
     const isDeleted = !present.includes(channel);
     const shown = { id: `channel:${id}`, kind: 'channel', name: id, monitor: null } as const;
-    if (inbox === null || (inbox.kind === 'chat' && !countsChats)) unpaged.push(id);
-    else
-      known.set(id, {
-        inbox,
-        timezone,
-        shown: reach.hasChannel(id) ? { ...shown, isDeleted, timezone } : OTHERS,
-      });
+    const isPaged = inbox !== null && (inbox.kind !== 'chat' || countsChats);
+    if (!isPaged) unpaged.push(id);
+    known.set(id, {
+      inbox: isPaged ? inbox : null,
+      timezone,
+      shown: reach.hasChannel(id) ? { ...shown, isDeleted, timezone } : OTHERS,
+    });
   }
 
   const removed = await selectRemovedPeople(db);

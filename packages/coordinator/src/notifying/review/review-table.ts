@@ -6,6 +6,7 @@ import { ALERT } from '../../platform/store/alert-state.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import { ID, IS_NEWS } from '../alerts/lives-table.ts';
+import type { OwedRecord } from '../../recipients/channels/outbox-table.ts';
 import { NOT_MISSED } from '../../recipients/channels/outbox-errors.ts';
 import type { AlertMessage } from '../../messages/story.ts';
 
@@ -40,10 +41,13 @@ export interface SentMessage {
   readonly atMs: number;
   readonly queuedAtMs: number;
   readonly hasArrived: boolean;
+  /** How its reader was paged, as recorded when it was queued. Null if the message has no record. */
+  readonly to: OwedRecord['to'];
   readonly parts: readonly SentPart[];
 }
 
-/** The messages that ended in the period, oldest first. Those that were dropped on purpose are left out, and so are recoveries. */
+/** The messages that ended in the period, oldest first. Those that were dropped on purpose are left out, and so are recoveries,
+ * those that were recorded as no page, and those without a record to `exceptChannels`. */
 export async function* streamSent(
   db: Queryable,
   { fromMs, toMs }: Span,
@@ -54,6 +58,7 @@ export async function* streamSent(
       `select split_part(channel, '~', 1) as channel, ${DONE_AT}::text as done, number,
               ${epochMs(`case when is_redial then created_at else ${DONE_AT} end`)} as "atMs",
               ${epochMs('created_at')} as "queuedAtMs", delivered_at is not null or is_redial as "hasArrived",
+              owed ->> 'to' as "to",
               (select coalesce(json_agg(json_strip_nulls(json_build_object(
                         'type', part -> 'type', 'incident', part -> 'incident', 'openIncident', part -> 'openIncident',
                         'warning', part -> 'warning', 'notice', part -> 'notice', 'continuedAs', part -> 'continuedAs',
@@ -66,7 +71,8 @@ export async function* streamSent(
                 where part ->> 'type' not like '%.resolved') as parts
          from (select * from outbox
                 where ${IS_DONE} and ${DONE_AT} >= $1 and ${DONE_AT} < $3 and (${DONE_AT}, number) > ($1, $2)
-                  and split_part(channel, '~', 1) <> all($4::text[])
+                  and case when owed is null then split_part(channel, '~', 1) <> all($4::text[])
+                           else owed ->> 'to' is not null end
                   and (delivered_at is not null or is_redial or coalesce(error_code, '') <> all($5::text[]))
                 order by ${DONE_AT}, number limit ${ROWS_AT_ONCE}) as outbox
         order by ${DONE_AT}, number`,

@@ -139,7 +139,7 @@ function listNotes(
   return [
     keptDays !== null && (fromMs < toMs ? begins : `${kept}, and this period is older.`),
     countsChats &&
-      'No channel wakes anybody, so a chat’s first message about an alert counts as a page.',
+      'While no channel wakes anybody, a chat’s first message about an alert counts as a page.',
     lost > 0 && `Not counted: ${count(lost)} that could not be delivered.`,
     unknown > 0 && `Not counted: ${count(unknown)} to deleted channels of unknown type.`,
   ].filter((note) => note !== false);

@@ -94,23 +94,30 @@ export async function loadPages(db: Queryable, asked: Asked): Promise<StoredPage
   return {
     pages: pages.flat(),
     monitors: new Map([...parties].filter(([id]) => own.has(id))),
-    countsChats: recipients.countsChats,
+    countsChats:
+      recipients.countsChats ||
+      found.some(({ inbox, news }) => inbox.kind === 'chat' && listSeen(news).length > 0),
     lost: countSeen(lost),
     unknown: countSeen(unknown),
   };
 }
 
-/** Begins before the period, so that the call after an earlier text is no page. */
+/**
+ * Begins before the period, so that the call after an earlier text is no page. Today's settings decide only about messages
+ * without a record, such as those of 0.11.0.
+ */
 async function readLog(db: Queryable, { fromMs, toMs }: Span, recipients: Recipients) {
-  const finder = new PageFinder<SentNews>(recipients);
+  const finder = new PageFinder<SentNews>({ countsChats: true });
   const [lost, unknown]: [SentNews[][], SentNews[][]] = [[], []];
   const pause = startSlices();
   const period = { fromMs: fromMs - SAME_PAGE_MS, toMs };
   for await (const messages of streamSent(db, period, recipients.unpaged)) {
-    for (const { channel, atMs, queuedAtMs, hasArrived, parts } of messages) {
+    for (const { channel, atMs, queuedAtMs, hasArrived, to, parts } of messages) {
       await pause();
       const news = parts.map((part) => ({ ...readNews(part), part, queuedAtMs }));
-      const inbox = recipients.find(channel)?.inbox;
+      const recipient = recipients.find(channel);
+      const inbox =
+        recipient && (to === null ? recipient.inbox : { ...recipient.inbox, channel, kind: to });
       if (inbox && hasArrived) finder.add({ atMs, inbox, news });
       else if (atMs >= fromMs)
         (inbox ? lost : unknown).push(news.filter(({ says }) => says.endsWith('down')));

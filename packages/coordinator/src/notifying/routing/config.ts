@@ -88,6 +88,7 @@ export interface ReadRouting {
   /** Shared and personal ones, and their former destinations. */
   readonly channels: readonly StoredChannel[];
   readonly people: Staff['people'];
+  readonly teams: readonly Team[];
   /** Follows the handovers and the routes' hours since it was read. */
   configAt(atMs: number, later?: Later): RoutingConfig;
 }
@@ -122,6 +123,7 @@ export async function readRouting(
       ...retired.flatMap((one) => one.stored ?? []),
     ].map((one) => inheritWording(one, written)),
     people: known.people,
+    teams: known.teams,
     configAt(atMs, { alerts = [], failing = [] } = {}) {
       const named = [...calleesIn(tree), ...[...own, ...alerts].flatMap(calleesOf)];
       const names = [...new Set(named.map(({ name }) => name))].toSorted();

@@ -1,5 +1,5 @@
 /** Each subject of a notice is an alert, but those of one topic and step are sent as one message. */
-import type { Draft, Notification } from './store.ts';
+import type { Draft, Notification } from '../delivery/enqueue.ts';
 
 export function joinNoticeDrafts(drafts: readonly Draft[]): Draft[] {
   const latest = new Map<string, Notification[]>();

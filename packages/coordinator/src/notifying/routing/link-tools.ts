@@ -9,7 +9,8 @@ import { findStart } from '../../messages/story-facts.ts';
 import type { AlertMessage } from '../../messages/story.ts';
 import { addToolLinks } from '../../messages/tool-links.ts';
 import { describeSymptom, type TraceQuestion } from './problem-traces.ts';
-import type { Notification, RoutingInput } from './store.ts';
+import type { Notification } from '../delivery/enqueue.ts';
+import type { RoutingInput } from './store.ts';
 
 /** Returns a function that adds the links of any of these notifications to its final message. */
 export async function loadToolLinks(

@@ -17,7 +17,7 @@ import {
 } from '../../platform/store/monitor-states.ts';
 import { selectFailingChannels } from '../../recipients/channels/deliveries-table.ts';
 import { insertOutboxInOrder } from '../../recipients/channels/outbox-table.ts';
-import { prepareMessage } from '../delivery/enqueue.ts';
+import { prepareDraft } from '../delivery/enqueue.ts';
 import {
   STAGED_KEY,
   hasAlertEvents,
@@ -33,7 +33,6 @@ import {
   selectRoutingState,
   writeChanges,
 } from '../../messages/alerts-table.ts';
-import { groupMessages } from '../../messages/message.ts';
 import { readOpenBurns, type OpenBurns } from '../../alerting/slo/open-burns.ts';
 import { loadCompletions, tryMeasure } from './complete-incidents.ts';
 import { findProblemTraces } from './problem-traces.ts';
@@ -169,13 +168,7 @@ async function write(
   { routed, drafts }: RoutingOutput,
 ): Promise<boolean> {
   // In one statement: an outage waits for this turn, which in a storm has hundreds of messages.
-  const queued = await mapInSlices(drafts, ({ channel, alerts }) => {
-    const messages = alerts.map(({ message }) => message);
-    const recipients = alerts.every(({ item }) => item.onlyTo)
-      ? alerts.flatMap(({ item }) => item.onlyTo ?? [])
-      : undefined;
-    return { ...prepareMessage([channel], groupMessages(messages, atMs)), recipients };
-  });
+  const queued = await mapInSlices(drafts, (draft) => prepareDraft(draft, config, atMs));
   await insertOutboxInOrder(tx, queued);
   const isChanged = await writeChanges(tx, stored, routed);
   await storeGroups(tx, stored, routed, atMs);

@@ -1,9 +1,10 @@
 /** What the router needs of the place where alerts are kept: PostgreSQL, or memory while that cannot be written. */
-import type { AlertChange, Item, RoutingConfig } from '@trustmonitor/alerting';
+import type { AlertChange, RoutingConfig } from '@trustmonitor/alerting';
 import type { Routed, RoutingState } from '@trustmonitor/alerting/routing';
 import type { IncidentMessage } from '../../messages/kinds/incident.ts';
 import type { AlertMessage } from '../../messages/story.ts';
 import type { OpenBurns } from '../../alerting/slo/open-burns.ts';
+import type { Draft } from '../delivery/enqueue.ts';
 import type { TraceQuestion } from './problem-traces.ts';
 
 export interface RoutingStore {
@@ -37,17 +38,6 @@ export interface RoutingInput {
   readonly findTraces?: (
     questions: ReadonlyMap<string, TraceQuestion>,
   ) => Promise<ReadonlyMap<string, string>>;
-}
-
-export interface Notification {
-  readonly item: Item;
-  readonly message: AlertMessage;
-}
-
-/** What one channel gets in one message. */
-export interface Draft {
-  readonly channel: string;
-  readonly alerts: readonly Notification[];
 }
 
 export interface RoutingOutput {

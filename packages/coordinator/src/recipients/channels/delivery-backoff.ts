@@ -5,8 +5,6 @@ const PACES = {
   soon: { firstSeconds: 2, longestSeconds: 600 },
   /** For failures that need a manual fix, and for mail that is no alert. */
   slowly: { firstSeconds: 60, longestSeconds: 3_600 },
-  /** Without the database, a message lasts only as long as the process. */
-  directly: { firstSeconds: 2, longestSeconds: 60 },
 } as const;
 const LONGEST_ASKED_SECONDS = 3_600;
 /** Both are about three days. */
@@ -18,7 +16,7 @@ const QUICK_ATTEMPTS = 3;
 const UNCONFIRMED_SECONDS = [120, 1_800];
 
 /** The delay after so many attempts that were sent, but not confirmed; null to give up. */
-export const repeatInSeconds = (unconfirmed: number): number | null =>
+const repeatInSeconds = (unconfirmed: number): number | null =>
   UNCONFIRMED_SECONDS[unconfirmed - 1] ?? null;
 
 /** The delay after so many failures, or a longer one that the receiver asked for. */
@@ -26,10 +24,11 @@ export function backOffSeconds(
   failures: number,
   pace: keyof typeof PACES,
   askedSeconds: number | null = null,
+  random = Math.random,
 ): number {
   const { firstSeconds, longestSeconds } = PACES[pace];
   const full = Math.min(longestSeconds, firstSeconds * 2 ** (failures - 1));
-  const jittered = full / 2 + (Math.random() * full) / 2;
+  const jittered = full / 2 + (random() * full) / 2;
   return Math.max(jittered, Math.min(askedSeconds ?? 0, LONGEST_ASKED_SECONDS));
 }
 
@@ -38,6 +37,7 @@ export function retryInSeconds(
   attempts: number,
   { retry, retryAfterSeconds }: FailedDelivery,
   unconfirmed = 0,
+  random = Math.random,
 ): number | null {
   if (retry === 'never') return null;
   if (retry === 'unconfirmed') return repeatInSeconds(unconfirmed + 1);
@@ -47,5 +47,6 @@ export function retryInSeconds(
     pace === 'slowly' ? attempts - QUICK_ATTEMPTS : attempts,
     pace,
     retryAfterSeconds,
+    random,
   );
 }

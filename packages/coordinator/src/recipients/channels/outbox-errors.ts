@@ -35,11 +35,14 @@ export const dropMessage = (code: DropReason): Undelivered => ({
 
 export const HELD: OutboxError = {
   code: 'held',
-  error: 'held: its monitor is silenced, in maintenance, or flapping and up for now',
+  error: 'held: for example by a silence, maintenance or quiet hours',
 };
 
 /** The codes of messages that were given up, although nobody misses them. */
 export const NOT_MISSED = Object.keys(DROPPED);
+
+/** The codes of messages that were given up, and of which their reader knows nothing. */
+export const NEVER_SENT: readonly OutboxErrorCode[] = ['not_owed', 'superseded'];
 
 /** SQL: whether a message waits for its channel, and not for the end of a hold. */
 export const IS_UNDELIVERED = `delivered_at is null and given_up_at is null and error_code is distinct from 'held'`;

@@ -1,13 +1,31 @@
 /** The outbox: messages are queued in the transaction that causes them. */
+import type { Inbox } from '@trustmonitor/alerting';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 import { UNFLUSHED } from '../../platform/store/unflushed.ts';
-import type { OutboxError, OutboxErrorCode } from './outbox-errors.ts';
+import { NEVER_SENT, type OutboxError } from './outbox-errors.ts';
 
 /** Takes the self-check's messages, which go nowhere. No channel can have this id. */
 export const SELF_CHECK_CHANNEL = '(self-check)';
 const UNFLUSHED_IF_STAGED = `case when channel = '${SELF_CHECK_CHANNEL}' then ${UNFLUSHED} end`;
+
+/** What the router has decided about a message. Later changes of the routing do not change it. */
+export interface OwedRecord {
+  /** How its reader is paged. Null if it is no page: for a program, a client, or a chat beside channels that wake people. */
+  readonly to: Inbox['kind'] | null;
+  /** By the keys of the message. */
+  readonly alerts: Readonly<Record<string, OwedAlert>>;
+}
+
+export interface OwedAlert {
+  /** The router's. A pager may know the alert by another, and an outage without an incident travels as a notice. */
+  readonly key: string;
+  /** The members of its group whose own pages were left out for this one. */
+  readonly standsFor?: readonly string[];
+  /** The message opens the alert for its reader. */
+  readonly isFirst?: true;
+}
 
 export interface NewMessage {
   readonly channels: readonly string[];
@@ -20,6 +38,7 @@ export interface NewMessage {
   readonly isInbound?: boolean;
   /** Default: all of the channel's. */
   readonly recipients?: readonly string[] | undefined;
+  readonly owed?: OwedRecord | undefined;
 }
 
 export const insertOutbox = (tx: Queryable, message: NewMessage): Promise<void> =>
@@ -31,7 +50,7 @@ export async function insertOutboxInOrder(
   messages: readonly NewMessage[],
 ): Promise<void> {
   const rows = messages.flatMap(
-    ({ channels, incidents, keys, payload, recipients, isInbound = false }) => {
+    ({ channels, incidents, keys, payload, recipients, owed, isInbound = false }) => {
       const about = incidents.length > 1 ? { incidents } : { incident: incidents[0] };
       return channels.map((channel) => ({
         channel,
@@ -39,6 +58,7 @@ export async function insertOutboxInOrder(
         keys,
         payload,
         recipients,
+        owed,
         is_inbound: isInbound,
       }));
     },
@@ -48,7 +68,7 @@ export async function insertOutboxInOrder(
     `with m as (
        select * from rows from (jsonb_to_recordset($1::jsonb) as (
            channel text, incident uuid, incidents uuid[], keys text[], payload jsonb, is_inbound boolean,
-           recipients text[]))
+           recipients text[], owed jsonb))
          with ordinality),
      hurried as (
        update outbox set next_attempt_at = $now
@@ -58,8 +78,8 @@ export async function insertOutboxInOrder(
                         and o.phase = 'backoff' and o.next_attempt_at > $now
                         and exists (select from m where m.channel = e.channel and e.key = any(m.keys))
                         for update of o skip locked))
-     insert into outbox (channel, incident, incidents, keys, payload, is_inbound, recipients, created_at, next_attempt_at)
-     select channel, incident, incidents, keys, payload, is_inbound, recipients, $now, $now from m order by ordinality`,
+     insert into outbox (channel, incident, incidents, keys, payload, is_inbound, recipients, owed, created_at, next_attempt_at)
+     select channel, incident, incidents, keys, payload, is_inbound, recipients, owed, $now, $now from m order by ordinality`,
     [
       JSON.stringify(rows),
       [...new Set(rows.map(({ channel }) => channel))],
@@ -82,6 +102,8 @@ export interface OutboxRow {
 export interface ClaimedRow extends OutboxRow {
   /** Insertion order, a bigint. */
   readonly number: string;
+  /** Null if the router of this release has not written the message. */
+  readonly owed: OwedRecord | null;
   readonly isRedial: boolean;
   /** See `Message` of `@trustmonitor/channels`. */
   readonly hasClosed: boolean;
@@ -94,7 +116,7 @@ export interface ClaimedRow extends OutboxRow {
 }
 
 /** Names one attempt, so that a process which has lost its claim cannot undo the next. */
-type Claim = Pick<OutboxRow, 'id' | 'attempts'>;
+export type Claim = Pick<OutboxRow, 'id' | 'attempts'>;
 
 /**
  * True if every earlier message of the same channel and subject as `w` is done, or yields its turn.
@@ -153,7 +175,7 @@ export async function claimOutbox(
                  where e.channel = m.channel and e.key = any(m.keys) and e.number < m.number))
        returning o.id)
      select id, channel, payload, attempts, created_at as "createdAt", recipients, unconfirmed,
-            number, is_redial as "isRedial", has_closed as "hasClosed",
+            number, owed, is_redial as "isRedial", has_closed as "hasClosed",
             array(select id from passed) as passes, coalesce(passed_by, '{}') as "passedBy"
        from m`,
     [channel, claimSeconds, except, isUrgentOnly],
@@ -287,13 +309,18 @@ export async function selectKeysToldLater(db: Queryable, id: string): Promise<st
   return rows.map(({ key }) => key);
 }
 
+export interface EarlierMessage {
+  readonly payload: unknown;
+  readonly mayHaveArrived: boolean;
+}
+
 /** Those of its channel's last 1,000 messages before this one that have one of the keys. */
 export async function selectEarlierMessages(
   db: Queryable,
   id: string,
   keys: readonly string[],
-): Promise<{ payload: unknown; mayHaveArrived: boolean }[]> {
-  const { rows } = await db.query<{ payload: unknown; mayHaveArrived: boolean }>(
+): Promise<EarlierMessage[]> {
+  const { rows } = await db.query<EarlierMessage>(
     `select e.payload,
             e.delivered_at is not null or e.unconfirmed > 0 or e.recipients is not null or e.is_redial
               or e.phase is not distinct from 'sending'
@@ -301,7 +328,7 @@ export async function selectEarlierMessages(
        from outbox o, lateral (select * from outbox where channel = o.channel and number < o.number
                                 order by number desc limit 1000) e
       where o.id = $1 and e.keys && $2::text[]`,
-    [id, keys, ['not_owed', 'superseded'] satisfies OutboxErrorCode[]],
+    [id, keys, NEVER_SENT],
   );
   return rows;
 }

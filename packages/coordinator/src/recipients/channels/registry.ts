@@ -12,7 +12,7 @@ import { outside } from '../../platform/runtime/outside.ts';
 export interface Message extends channels.Message<Payload> {
   /** For a shared channel: the page that acknowledges all of its alerts after a sign-in. */
   readonly ackPageUrl?: string;
-  /** Without the database, that page serves a single alert too. */
+  /** Without the database, that page serves a single alert too. It is then set only if the message asks for an answer. */
   readonly isConsoleAway?: boolean;
   /** For an edit: adds what has happened without a message. */
   readonly revise?: (story: channels.Story) => channels.Story;

@@ -74,12 +74,9 @@ export async function findFromName(
   db: Queryable,
   channel: StoredChannel,
 ): Promise<string | undefined> {
-  if (!isClientChannel(channel)) return undefined;
+  if (channel.definition.only === undefined) return undefined;
   return (await selectOperator(db).catch(() => null))?.name;
 }
-
-export const isClientChannel = ({ definition }: StoredChannel): boolean =>
-  definition.only !== undefined;
 
 /** An embedded logo travels as a file, since mail programs show no data URL. */
 export function attachLogo(logo: string | null = null): NonNullable<Letter['sender']>['logo'] {

@@ -1,12 +1,14 @@
 /** A message that arrives behind a newer one about its monitor. */
 import { expect, test } from 'vitest';
 import { markOvertaken } from '../../../src/notifying/delivery/late-message.ts';
+import { postgresOutbox } from '../../../src/notifying/delivery/postgres-outbox.ts';
 import { writeFlapping } from '../../../src/messages/kinds/flapping.ts';
 import { buildStory, type Message } from '../../../src/messages/story.ts';
 import { testStore } from '../../support/database.ts';
 import { GROUP, incidentMessage } from '../../support/messages.ts';
 
 const { database } = await testStore();
+const store = postgresOutbox(database);
 
 const first = incidentMessage();
 const toMs = (second: number): number => Date.parse(first.at) + second * 1_000;
@@ -38,9 +40,7 @@ test.each<[string, Message, Message[], string]>([
       [channel, one],
     );
   }
-  const retried = await markOvertaken(database, { channel, payload, attempts: 2 }, toMs(4));
+  const retried = await markOvertaken(store, { channel, payload, attempts: 2 }, toMs(4));
   expect(buildStory(retried).title).toContain(` is ${state} again`);
-  expect(await markOvertaken(database, { channel, payload, attempts: 1 }, toMs(60))).toEqual(
-    retried,
-  );
+  expect(await markOvertaken(store, { channel, payload, attempts: 1 }, toMs(60))).toEqual(retried);
 });

@@ -9,10 +9,11 @@ import { writeFlapping } from '../../../src/messages/kinds/flapping.ts';
 import { failingMessages, recoveredMessages } from '../../../src/messages/kinds/notice.ts';
 import { monitoringMessageOf } from '../../../src/messages/kinds/unknown.ts';
 import { selectSubjects } from '../../../src/notifying/routing/subjects-table.ts';
-import { reachOfChannel, teamMessage } from '../../../src/notifying/delivery/team-message.ts';
+import { reachOfChannel } from '../../../src/recipients/channels/channel-reach.ts';
+import { storedViews } from '../../../src/notifying/delivery/stored-directory.ts';
+import { teamMessage } from '../../../src/notifying/delivery/team-message.ts';
 import { withhold } from '../../../src/messages/withheld.ts';
 import { loadPeople } from '../../../src/recipients/on-call/people.ts';
-import type { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { quick, type ApiClient, type List } from '../../support/api-client.ts';
 import { incidentMessage } from '../../support/messages.ts';
@@ -178,7 +179,7 @@ test("a team's channel gets nothing of another's monitor, which reaches somebody
 
 test('a withheld message keeps its keys, and a team gets no cause but every recovery', async () => {
   const reach = await reachOfChannel(database, 'pay');
-  const fit = (message: Message) => teamMessage(database, message, reach, api.url);
+  const fit = (message: Message) => teamMessage(storedViews(database), message, reach, api.url);
   const opened = (await first('pay', 'incident.opened')).body as object;
   expect(await fit({ ...opened, cause: 'zebra fails too' } as unknown as Message)).toMatchObject({
     type: 'incident.opened',
@@ -200,11 +201,8 @@ test('a withheld message keeps its keys, and a team gets no cause but every reco
   const forEve = (type: string) => {
     const monitor = { id: 'zebra', name: 'Zebra', target: 'zebra.example' };
     const payload = { ...common, type, monitor, kind: 'latency', reason: 'slow', regions: [] };
-    return personalMessage(
-      { database, secretBox: {} as SecretBox, apiUrl: api.url },
-      { id: 'none', payload: { ...payload, runbook: null } as unknown as Message },
-      eve,
-    );
+    const message = { ...payload, runbook: null } as unknown as Message;
+    return personalMessage(storedViews(database), message, eve, api.url);
   };
   expect(await forEve('monitor.anomalous')).toBeNull();
   expect(await forEve('monitor.normal')).toMatchObject({

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { selectFailingChannels } from '../../../src/recipients/channels/deliveries-table.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
 import { findPost, linkUser } from '../../support/chats.ts';
+import { failAt } from '../../support/fail-at.ts';
 import { startInboxes } from '../../support/inboxes.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';
@@ -103,6 +104,70 @@ test('a text waits during a silence, as no failure of its channel, and is sent a
   await call('DELETE', `silences/${id}`);
   await drained();
   expect(texts(3).slice(1)).toEqual([expect.stringMatching(/^wiki.* is down/)]);
+});
+
+test('a retried text waits in quiet hours, and is dropped once its route pages somebody else', async () => {
+  await route([phone('former', 9)]);
+  await failUnheard('docs');
+  const [from, to] = [-1, 1].map((hours) =>
+    new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 16),
+  );
+  const quietHours = { from, to, timezone: 'UTC' };
+  await call('PUT', 'routing', { notify: ['former'], groupInterval: '0s', quietHours });
+  await network.stored();
+  await soon('the hold', () => sql.count('outbox', "channel = 'former' and error_code = 'held'"));
+  await route([webhook('log')]);
+  await drained();
+  expect(await sql.count('outbox', "channel = 'former' and error_code = 'not_owed'")).toBe(1);
+  expect(texts(9)).toHaveLength(1);
+});
+
+test('the first text of an outage that joins an acknowledged group is retried, also before the router has that answer', async () => {
+  for (const one of [phone('joined', 0), webhook('log')])
+    await call('PUT', `channels/${one.id}`, one);
+  for (const [id, notify] of [
+    ['web', 'log'],
+    ['api', 'log'],
+    ['joiner', 'joined'],
+  ] as const) {
+    network.voteAll(id, 'up');
+    await network.api.create(id, { alerts: [{ notify }] });
+    await network.api.verdict(id, 'up');
+  }
+  for (const id of ['web', 'api']) network.behave(id, failAt('192.0.2.1'));
+  await network.api.incidentOf('api', 'open');
+  const { id } = await network.api.incidentOf('web', 'open');
+  await network.stored();
+  await call('POST', `alerts/${id}/ack`, {});
+  await network.stored();
+  // Stands for a router that is late with its next turn.
+  await sql.rows(`
+    create function refuse() returns trigger language plpgsql as 'begin raise lock_not_available; end';
+    create trigger refuse before update on alert for each row
+      when (new.state #> '{acknowledged,isInherited}' = 'true') execute function refuse()`);
+  receiver.always(TEXTS, status(429, { 'retry-after': '20' }));
+  network.behave('joiner', failAt('192.0.2.1'));
+  await until('a refusal', () => sql.count('outbox', "channel = 'joined' and last_error ~ '429'"));
+  receiver.always(TEXTS, status(200));
+  await network.fastForwardUnstored(30_000);
+  const ended = await until('the outcome', async () => {
+    const isDone = "channel = 'joined' and coalesce(delivered_at, given_up_at) is not null";
+    return (
+      await sql.rows(`select payload ->> 'type' as type, error_code from outbox where ${isDone}`)
+    )[0];
+  });
+  expect(ended).toEqual({ type: 'incident.opened', error_code: null });
+  await sql.rows('drop trigger refuse on alert');
+});
+
+test('a text that 0.11.0 has queued has no record, and is retried all the same', async () => {
+  await route([phone('earlier', 10)]);
+  const id = await failUnheard('forum');
+  const [row] = await sql.rows("select owed from outbox where channel = 'earlier'");
+  expect(row).toEqual({ owed: { to: 'phone', alerts: { [id]: { key: id, isFirst: true } } } });
+  await sql.rows("update outbox set owed = null where channel = 'earlier'");
+  await drained();
+  expect(await sql.count('outbox', "channel = 'earlier' and delivered_at is not null")).toBe(1);
 });
 
 test('after a start, an outage that ended meanwhile pages neither from the router nor from the outbox', async () => {

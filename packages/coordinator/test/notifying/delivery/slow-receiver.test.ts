@@ -1,14 +1,15 @@
-/** Two senders on one outbox, and the sender past it, against receivers that hang or refuse one message. */
-import { once } from 'node:events';
+/** Two senders on one outbox, and one on an outbox in memory, against receivers that hang or refuse one message. */
 import type { ServerResponse } from 'node:http';
-import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { pino } from 'pino';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { sealChannel } from '../../../src/recipients/channels/channels.ts';
 import { selectFailingChannels } from '../../../src/recipients/channels/deliveries-table.ts';
-import { DirectSender } from '../../../src/notifying/delivery/direct-sender.ts';
-import { enqueue } from '../../../src/notifying/delivery/enqueue.ts';
+import { listedChannels } from '../../../src/notifying/delivery/directory.ts';
+import { MemoryOutbox } from '../../../src/notifying/delivery/memory-outbox.ts';
+import { postgresOutbox } from '../../../src/notifying/delivery/postgres-outbox.ts';
+import { storedDirectory } from '../../../src/notifying/delivery/stored-directory.ts';
+import { enqueue, prepareMessage } from '../../../src/notifying/delivery/enqueue.ts';
 import { OutboxSender } from '../../../src/notifying/delivery/outbox-sender.ts';
 import { dropSuperseded } from '../../../src/notifying/delivery/turns.ts';
 import { failingMessages, recoveredMessages } from '../../../src/messages/kinds/notice.ts';
@@ -29,10 +30,10 @@ const senders = [database, await store.open()].map(
   (own) =>
     new OutboxSender({
       ...common,
-      database: own,
+      store: postgresOutbox(own),
       clock: Date.now,
       apiUrl,
-      stored: storedAlerts(database),
+      directory: storedDirectory({ database: own, stored: storedAlerts(own) }),
     }),
 );
 for (const sender of senders) sender.start();
@@ -139,65 +140,30 @@ describe.concurrent('the outbox', () => {
     expect(listGot('hung')).toEqual(['failing eu', 'failing us']);
   });
 
-  test('is not needed for these rules', async () => {
+  test('keeps these rules in memory', async ({ onTestFinished }) => {
     let nowMs = 0;
-    const sent: string[] = [];
-    const sender = new DirectSender({ ...common, clock: () => nowMs });
-    sender.channels = [sealHook('direct')];
-    const send = (payload: Message) =>
-      sender.enqueue('direct', { id: 'id', payload, createdAt: new Date() }, () =>
-        sent.push(payload.type),
-      );
-    const drain = (count: number) =>
-      until(`${count} direct requests`, () =>
-        sender.sendDue().then(() => listGot('direct').length >= count || null),
-      );
+    const clock = () => nowMs;
+    const [memory, directory] = [
+      new MemoryOutbox(clock),
+      listedChannels(() => [sealHook('direct')]),
+    ];
+    const sender = new OutboxSender({ ...common, store: memory, directory, clock, apiUrl });
+    onTestFinished(() => sender.stop());
     receiver.react('/direct', hang, status(400));
-    send(down('ap'));
-    send(down('eu'));
-    send(up('eu'));
-    await drain(1);
+    await memory.add(
+      [down('ap'), down('eu'), up('eu')].map((one) => prepareMessage(['direct'], one)),
+    );
+    const first = sender.sendDue();
+    await got('direct', 1);
     nowMs += 15_000;
-    await drain(3);
-    await until('the recovery', () => sent.length > 0 || null);
-    nowMs += 3_600_000;
-    await sender.sendDue();
-    expect(listGot('direct')).toEqual(['failing ap', 'failing eu', 'recovered eu']);
-    expect(sent).toEqual(['monitoring.recovered']);
-    expect(sender.failing).toContain('direct');
-  });
-});
-
-test('past the outbox, a retry that gets no greeting gives way to its recovery', async () => {
-  const sockets: Socket[] = [];
-  const server = createServer((socket) => {
-    if (sockets.push(socket.resume().on('error', () => undefined)) === 1)
-      socket.end('421 busy\r\n');
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => {
-    for (const socket of sockets) socket.destroy();
-    server.close();
-  });
-  const { port } = server.address() as AddressInfo;
-  const mail = { host: '127.0.0.1', port, from: 'a@example.com', to: ['b@example.com'] };
-  let nowMs = 0;
-  const sender = new DirectSender({ ...common, clock: () => nowMs });
-  const channel = { id: 'mail', type: 'email', security: 'none', ...mail } as const;
-  sender.channels = [sealChannel(channel, null, common.secretBox, true)];
-  const connected = (count: number) =>
-    until(`${count} connections`, async () => {
-      nowMs += 5_000;
+    await first;
+    await until('the recovery', () => sender.sendDue().then(() => listGot('direct').length >= 3));
+    await until('the end of the refused one', async () => {
       await sender.sendDue();
-      return sockets.length >= count;
+      return memory.listWaiting().length === 1;
     });
-  const send = (payload: Message) =>
-    sender.enqueue('mail', { id: 'id', payload, createdAt: new Date() }, () => undefined);
-  send(down('eu'));
-  await connected(2);
-  send(up('eu'));
-  await connected(3);
-  await until('the end of the retry', () => sockets[1]!.destroyed);
+    expect(listGot('direct')).toEqual(['failing ap', 'failing eu', 'recovered eu']);
+  });
 });
 
 /** A message that has failed often, and whose next retry is an hour away. */

@@ -143,3 +143,75 @@ test('a text that is retried from memory after the recovery wakes nobody', async
   await until('a later text', () => listTexts('later').length);
   expect(listTexts('blip')).toHaveLength(length);
 });
+
+test('a retried text is still sent from memory if only the first of its group has recovered', async () => {
+  const path = `/2010-04-01/Accounts/AC${'0'.repeat(32)}/Messages.json`;
+  const racks = ['rack-1', 'rack-2', 'rack-3'];
+  await put('group-sms', inboxes.phone('group-sms', 2));
+  await put('log', inboxes.webhook('log'));
+  for (const id of racks) {
+    network.voteAll(id, 'up');
+    await api.create(id, { alerts: [{ notify: 'group-sms' }, { notify: 'log' }] });
+    await api.verdict(id, 'up');
+  }
+  const logged = (type: string, id: string) =>
+    until(`${type} of ${id}`, () =>
+      inboxes.receiver
+        .of('/log')
+        .some(({ body }) => body['type'] === type && String(body['subjects']).includes(id)),
+    );
+  await copied();
+  proxy.cut();
+  onTestFinished(() => proxy.restore());
+  inboxes.receiver.always(path, status(429, { 'retry-after': '120' }));
+  network.behave('rack-1', failAt('192.0.2.8'));
+  await until('a refusal', () => inboxes.texts(2).length);
+  for (const id of racks) network.behave(id, failAt('192.0.2.8'));
+  for (const id of racks) await logged('monitoring.failing', id);
+  network.voteAll('rack-1', 'up');
+  await logged('monitoring.recovered', 'rack-1');
+  const { length } = inboxes.texts(2);
+  inboxes.receiver.always(path, status(200));
+  await network.fastForwardUnstored(130_000);
+  await until('the retry', () => inboxes.texts(2).slice(length).includes(inboxes.texts(2)[0]!));
+  for (const id of racks) network.voteAll(id, 'up');
+});
+
+test.for([
+  ['for its next batch', '90s', status(200)],
+  ['for a retry', '0s', status(429, { 'retry-after': '90' })],
+] as const)(
+  'a recovery that waits %s is sent without the database, and once',
+  async ([, groupInterval, answer]) => {
+    const id = `store-${groupInterval}`;
+    await put(id, inboxes.webhook(id));
+    await callOk(api, 'PUT', '/v1/routing', { notify: [id], groupInterval });
+    const listRecoveries = () => inboxes.types(id).filter((type) => type === 'incident.resolved');
+    await network.watch(id);
+    await network.trigger(id, 'down');
+    await until('the page', () => inboxes.types(id).includes('incident.opened'));
+    inboxes.receiver.always(`/${id}`, answer);
+    await network.trigger(id, 'up');
+    if (groupInterval === '0s')
+      await until('a refusal', () =>
+        sql.count('outbox', "channel = $1 and last_error ~ '429'", [id]),
+      );
+    await copied();
+    const { length } = listRecoveries();
+    inboxes.receiver.always(`/${id}`, status(200));
+    proxy.cut();
+    onTestFinished(() => proxy.restore());
+    await network.fastForwardUnstored(100_000);
+    await until('the recovery', () => listRecoveries().length > length);
+    proxy.restore();
+    const isRecovery = "channel = $1 and payload ->> 'type' = 'incident.resolved'";
+    await until('its record', () =>
+      sql.count('outbox', `${isRecovery} and delivered_at is not null`, [id]),
+    );
+    await network.stored();
+    expect([await sql.count('outbox', isRecovery, [id]), listRecoveries().length]).toEqual([
+      1,
+      length + 1,
+    ]);
+  },
+);

@@ -69,7 +69,7 @@ test('where only chats exist, their first messages count', async () => {
   await fail('wiki');
   const review = await read();
   expect(listRows(review)).toEqual(['=Wiki 1 0 1 1']);
-  expect(review.notes).toEqual([expect.stringContaining('No channel wakes anybody')]);
+  expect(review.notes).toEqual([expect.stringContaining('While no channel wakes anybody')]);
 });
 
 test('counts each waking once, in the night of the person, with its answer', async () => {
@@ -101,18 +101,19 @@ test('counts each waking once, in the night of the person, with its answer', asy
   const unanswered = await fail('shop');
 
   const review = await read();
-  expect(review).toMatchObject({ pages: 3, atNight: 2, unanswered: 1, notes: [], isCut: false });
+  // The chat's page of the time without phones stays one, and its later messages are none.
+  expect(review).toMatchObject({ pages: 4, atNight: 2, unanswered: 2, isCut: false });
   expect(review.atNightBy).toMatchObject([{ name: 'ada', pages: 2 }]);
-  expect(listRows(review)).toEqual(['Shop 3 2 1 2', '=Wiki 0 0 0 1']);
+  expect(listRows(review)).toEqual(['Shop 3 2 1 2', '=Wiki 1 0 1 1']);
   const byPerson = await read('by=person');
-  expect(listRows(byPerson)).toEqual(['ada 2 2 1 2', 'ben 1 0 0 1']);
-  expect(byPerson.data.map(({ timezone }) => timezone)).toEqual([BY_NIGHT, BY_DAY]);
+  expect(listRows(byPerson)).toEqual(['ada 2 2 1 2', 'chat 1 0 1 1', 'ben 1 0 0 1']);
+  expect(byPerson.data.map(({ timezone }) => timezone)).toEqual([BY_NIGHT, BY_DAY, BY_DAY]);
   const { data } = await api.get<{ data: { downMs: number }[] }>('/v1/uptime?q=shop');
   expect(review.data[0]!.downMs).toBe(data[0]!.downMs);
 
   const listIds = async (query: string) => (await listBehind(query)).map(({ id }) => id);
-  expect(await listIds('figure=unanswered')).toEqual([unanswered]);
-  expect(await listIds(`recipient=${byPerson.data[1]!.id}`)).toEqual([answered]);
+  expect(await listIds('figure=unanswered&subject=monitor:shop')).toEqual([unanswered]);
+  expect(await listIds(`recipient=${byPerson.data[2]!.id}`)).toEqual([answered]);
   expect(await listIds('figure=incidents&subject=monitor:shop')).toEqual([unanswered, answered]);
   expect(await listBehind('figure=answerMs')).toMatchObject([
     { id: answered, title: 'Shop is down', pages: [{ to: 'ada', answerMs: review.answerMs }] },
@@ -122,7 +123,7 @@ test('counts each waking once, in the night of the person, with its answer', asy
       const alerts = await listBehind(`weekday=${weekday}&hour=${hour}`);
       expect(alerts.flatMap(({ pages }) => pages)).toHaveLength(count);
     }
-  expect(review.grid.flat().reduce((a, b) => a + b)).toBe(3);
+  expect(review.grid.flat().reduce((a, b) => a + b)).toBe(4);
 });
 
 test('a message that never arrived is no page, and is mentioned', async () => {
@@ -130,7 +131,7 @@ test('a message that never arrived is no page, and is mentioned', async () => {
   await fail('blog');
   const review = await read();
   expect(listRows(review)).toContain('Blog 0 0 0 1');
-  expect(review.notes).toEqual(['Not counted: 1 message that could not be delivered.']);
+  expect(review.notes).toContain('Not counted: 1 message that could not be delivered.');
 });
 
 test('one message about the alerts of a source is one page', async () => {
@@ -139,7 +140,7 @@ test('one message about the alerts of a source is one page', async () => {
   const source = await addSource(api, 'prometheus');
   const alerts = ['Disk', 'Memory'].map((name) => firing(name, { severity: 'critical' }));
   await source.send(...alerts);
-  await until('the page', async () => (await read()).pages === 4);
+  await until('the page', async () => (await read()).pages === 5);
   await source.send(...alerts.map(resolved));
   await delivered();
   expect(listRows(await read(`timezone=${encodeURIComponent(BY_NIGHT)}`))).toContain(
@@ -167,7 +168,7 @@ test('a team sees only its own alerts and people', async () => {
 test('the digest names the noisiest monitor', async () => {
   const { sections = [] } = writeDigest(await readWeek(database, Date.now()), 'https://tm.example');
   expect(sections.flatMap(({ facts = [] }) => facts)).toContainEqual(
-    expect.objectContaining({ label: 'Noisiest monitor', value: 'Shop: 3 of 4 pages, 2 at night' }),
+    expect.objectContaining({ label: 'Noisiest monitor', value: 'Shop: 3 of 5 pages, 2 at night' }),
   );
 });
 
@@ -182,6 +183,7 @@ test('deleted monitors, channels and people keep their pages', async () => {
   const { data } = await read('by=person');
   expect(data.map(({ name, pages, isDeleted }) => `${name} ${pages} ${isDeleted}`)).toEqual([
     'ada 2 false',
+    'chat 1 false',
     'ben 1 true',
     'push 1 true',
   ]);
@@ -192,18 +194,24 @@ test('answers as CSV, in which names stay text', async () => {
   const query = `format=csv&timezone=${encodeURIComponent(BY_DAY)}`;
   const { text } = await api.call('GET', `/v1/alert-review?${query}`);
   expect(text).toMatch(/name,kind,pages,at night,.*\r\nShop,deleted monitor,3,2,1,2,/);
-  expect(text).toContain("\r\n'=Wiki,monitor,0,");
+  expect(text).toContain("\r\n'=Wiki,monitor,1,");
 });
 
 test('a period beyond what is kept says so, and a wrong one is refused', async () => {
   const ago = (ms: number): string => formatTimestamp(Date.now() - ms);
   expect(await read(`from=${ago(90 * DAY_MS)}`)).toMatchObject({ isCut: false });
   const long = await read(`from=${ago(200 * DAY_MS)}`);
-  expect(long).toMatchObject({ isCut: true, pages: 4 });
+  expect(long).toMatchObject({ isCut: true, pages: 5 });
   expect(long.notes[0]).toMatch(/kept for 90 days, so the review begins on/);
   const old = await read(`from=${ago(200 * DAY_MS)}&to=${ago(100 * DAY_MS)}`);
   expect(old).toMatchObject({ data: [], notes: [expect.stringContaining('this period is older')] });
   expect(await read(`to=${ago(HOUR_MS)}`)).toMatchObject({ pages: 0, data: [] });
   for (const query of [`from=${ago(-HOUR_MS)}`, 'timezone=Mars', 'by=team'])
     expect((await api.call('GET', `/v1/alert-review?${query}`)).status).toBe(422);
+});
+
+test('today’s settings decide only about messages that 0.11.0 has queued, which have no record', async () => {
+  await sql.rows('update outbox set owed = null');
+  const review = await read();
+  expect([review.pages, listRows(review)]).toEqual([4, expect.arrayContaining(['=Wiki 0 0 0 1'])]);
 });

@@ -2,6 +2,7 @@
 import type { Channel, ChannelSample, PlanResult, RoutingPreview } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { storedViews } from '../../../src/notifying/delivery/stored-directory.ts';
 import { limitedMessage } from '../../../src/notifying/delivery/limited-message.ts';
 import type { IncidentMessage } from '../../../src/messages/kinds/incident.ts';
 import { groupMessages } from '../../../src/messages/message.ts';
@@ -113,7 +114,12 @@ test('fitting a message costs one query, however many alerts it has', async () =
   const alert = receiver.of('/bakery')[0]!.body as unknown as IncidentMessage;
   const alerts = Array.from({ length: 5 }, () => alert);
   const query = vi.spyOn(database, 'query');
-  const fitted = await limitedMessage(database, groupMessages(alerts, 0), only, Reach.ALL);
+  const fitted = await limitedMessage(
+    storedViews(database),
+    groupMessages(alerts, 0),
+    only,
+    Reach.ALL,
+  );
   expect(fitted).toMatchObject({ alerts: alerts.map(({ summary }) => ({ summary })) });
   expect(query).toHaveBeenCalledOnce();
 });

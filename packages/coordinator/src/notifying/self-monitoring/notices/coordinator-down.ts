@@ -8,7 +8,7 @@ import { pino } from 'pino';
 import { openSecretBox } from '../../../platform/runtime/secret-box.ts';
 import { channelIdOf } from '../../../platform/store/channels.ts';
 import { readChannelsFile } from './channels-file.ts';
-import { sendDirectly } from '../../delivery/direct-sender.ts';
+import { createSend, hasReached } from '../../delivery/send-message.ts';
 import { failingMessages } from '../../../messages/kinds/notice.ts';
 import type { FiringNotice } from './notices.ts';
 import { readStateFile, writeStateFile } from './state-file.ts';
@@ -41,10 +41,10 @@ export async function notifyCoordinatorDown(
   if (payload === undefined) return { notified, failed };
 
   const message = { id: deriveId(notice.sinceMs), payload, createdAt: new Date(notice.sinceMs) };
-  const deps = {
+  const attempt = createSend({
     secretBox: await openSecretBox(down.secretKeyFile),
     log: pino({ enabled: false }),
-  };
+  });
   const due = (await readChannelsFile(down.channelsFile)).filter(
     (channel) => !notified.includes(channelIdOf(channel)),
   );
@@ -57,9 +57,9 @@ export async function notifyCoordinatorDown(
       .catch(() => undefined));
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const send = async (channel: (typeof due)[number]): Promise<void> => {
-    const failure = await sendDirectly(channel, message, deps, { signal });
-    if (failure !== null && failure.retry !== 'unconfirmed')
-      return void failed.push(`${channelIdOf(channel)}: ${failure.error}`);
+    const delivery = await attempt(channel, message, { signal });
+    if (!delivery.ok && !hasReached(delivery))
+      return void failed.push(`${channelIdOf(channel)}: ${delivery.error}`);
     notified.push(channelIdOf(channel));
     // At once, because the coordinator may start while a slower channel still waits.
     await save();

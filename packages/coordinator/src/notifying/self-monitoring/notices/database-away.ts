@@ -1,17 +1,26 @@
 /**
- * Notifies that this coordinator cannot reach the database. The outbox is unavailable then, so it sends
- * directly to the channels last read, and retries each until it accepts or the database is back.
+ * Notifies that this coordinator cannot reach the database. It sends from an outbox in memory
+ * to the channels last read, and retries each until it accepts or the database is back.
  *
  * The message names this coordinator only: it cannot know whether others reach the database.
  */
-import { randomUUID } from 'node:crypto';
-import { DirectSender, type DirectSenderDeps } from '../../delivery/direct-sender.ts';
+import type { Logger } from 'pino';
+import { listedChannels } from '../../delivery/directory.ts';
+import { prepareMessage } from '../../delivery/enqueue.ts';
+import { MemoryOutbox } from '../../delivery/memory-outbox.ts';
+import { OutboxSender } from '../../delivery/outbox-sender.ts';
+import { hasReached } from '../../delivery/send-message.ts';
+import type { Clock } from '../../../platform/runtime/clock.ts';
+import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { channelIdOf, type StoredChannel } from '../../../platform/store/channels.ts';
 import type { DirectNotices } from './direct-notices.ts';
 import { failingMessages } from '../../../messages/kinds/notice.ts';
 import { HOLD_MS, type FiringNotice } from './notices.ts';
 
-export interface DirectDeps extends DirectSenderDeps {
+export interface DirectDeps {
+  readonly secretBox: SecretBox;
+  readonly log: Logger;
+  readonly clock: Clock;
   /** This coordinator's name. */
   readonly name: string;
   readonly apiUrl: string;
@@ -19,23 +28,21 @@ export interface DirectDeps extends DirectSenderDeps {
 }
 
 interface Outage {
-  /** The receivers' idempotency key. */
-  readonly id: string;
   readonly sinceMs: number;
-  /** The channels for which it is queued or sent. */
-  readonly channels: Set<string>;
+  /** By channel: what is queued for it, or sent. */
+  readonly channels: Map<string, FiringNotice>;
+  readonly store: MemoryOutbox;
+  readonly sender: OutboxSender;
 }
 
 export class DatabaseAwayNotice {
   /** The channels as last read from the database. */
   channels: readonly StoredChannel[] = [];
   readonly #deps: DirectDeps;
-  readonly #sender: DirectSender;
   #outage: Outage | null = null;
 
   constructor(deps: DirectDeps) {
     this.#deps = deps;
-    this.#sender = new DirectSender(deps);
   }
 
   /**
@@ -43,28 +50,42 @@ export class DatabaseAwayNotice {
    * or read-only `disk` does not pass like a restart, so it is notified at once.
    */
   async notify(sinceMs: number, nowMs: number, disk?: string): Promise<void> {
-    const outage = (this.#outage ??= { id: randomUUID(), sinceMs, channels: new Set() });
-    if (disk !== undefined || nowMs - outage.sinceMs >= HOLD_MS) this.#enqueue(outage, nowMs, disk);
-    this.#sender.channels = this.channels;
-    await this.#sender.sendDue();
+    const outage = (this.#outage ??= this.#begin(sinceMs));
+    if (disk !== undefined || nowMs - outage.sinceMs >= HOLD_MS)
+      await this.#enqueue(outage, nowMs, disk);
+    await outage.sender.sendDue();
   }
 
   /** Call once the database is back. */
   reset(): void {
+    this.#outage?.store.dropWaiting();
     this.#outage = null;
-    this.#sender.clear();
   }
 
-  #enqueue({ id, sinceMs, channels }: Outage, nowMs: number, disk?: string): void {
-    const { apiUrl, direct } = this.#deps;
-    const notices = [this.#describe(sinceMs, disk)];
-    const [payload] = failingMessages(notices, nowMs, apiUrl);
-    if (payload === undefined) return;
-    const message = { id, payload, createdAt: new Date(sinceMs) };
-    for (const channel of this.channels.map(channelIdOf).filter((one) => !channels.has(one))) {
-      channels.add(channel);
-      this.#sender.enqueue(channel, message, () => direct.add(notices, channel));
-    }
+  #begin(sinceMs: number): Outage {
+    const { secretBox, apiUrl, clock, log, direct } = this.#deps;
+    const [store, channels] = [new MemoryOutbox(clock), new Map<string, FiringNotice>()];
+    const sender = new OutboxSender({
+      ...{ store, secretBox, apiUrl, clock, log },
+      directory: listedChannels(() => this.channels),
+      onAnswer({ channel }, _, delivery) {
+        const notice = channels.get(channel);
+        if (notice !== undefined && hasReached(delivery)) direct.add([notice], channel);
+      },
+    });
+    return { sinceMs, channels, store, sender };
+  }
+
+  async #enqueue(
+    { sinceMs, channels, store }: Outage,
+    nowMs: number,
+    disk?: string,
+  ): Promise<void> {
+    const notice = this.#describe(sinceMs, disk);
+    const added = this.channels.map(channelIdOf).filter((one) => !channels.has(one));
+    for (const channel of added) channels.set(channel, notice);
+    const messages = failingMessages([notice], nowMs, this.#deps.apiUrl);
+    await store.add(messages.map((message) => prepareMessage(added, message)));
   }
 
   #describe(sinceMs: number, disk?: string): FiringNotice {
