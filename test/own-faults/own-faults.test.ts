@@ -49,6 +49,8 @@ interface Row {
   readonly pace?: Pace;
   /** A limit needs none: it is always there. */
   readonly fault?: () => unknown;
+  /** It is one notice, however many monitors it blinds. */
+  readonly isLostLine?: true;
   /** Ends the fault, if `internet.heal` does not. */
   readonly end?: () => Promise<void>;
   readonly twin: {
@@ -73,6 +75,7 @@ const FAULTS: readonly Row[] = [
     name: 'a line that drops',
     urls: SITES,
     fault: () => internet.filterLines('drop'),
+    isLostLine: true,
     twin: {
       name: 'all sites are at one provider that drops',
       outage: () => internet.filterBackbone(`ip daddr ${PROVIDER.ipv4} drop`),
@@ -99,6 +102,7 @@ const FAULTS: readonly Row[] = [
     name: 'a line that rejects',
     urls: SITES,
     fault: () => internet.filterLines('reject with icmpx host-unreachable'),
+    isLostLine: true,
     twin: {
       name: 'the only monitor is unreachable',
       outage: () => internet.filterBackbone(`ip daddr ${ipv4Of(1)} reject with icmpx no-route`),
@@ -171,8 +175,7 @@ describe.skipIf(because(why ?? '', why !== null))('own faults', () => {
 
     describe.concurrent('behind', { tags: 'long' }, () => {
       afterAll(() => internet.heal());
-      const rows = setup === 'three regions' ? LIMITED.slice(0, 2) : LIMITED;
-      for (const row of rows) test(row.name, (context) => play(row, setup, context));
+      for (const row of LIMITED) test(row.name, (context) => play(row, setup, context));
     });
   });
 });
@@ -182,6 +185,7 @@ async function play(row: Row, setup: string, context: TestContext): Promise<void
   const title = `${setup}, ${row.name}`;
   const ids = urls.map((_, i) => `${title} ${i + 1}`.toLowerCase().replaceAll(/\W+/g, '-'));
   context.onTestFinished(() => deleteMonitors(ids));
+  context.onTestFailed(() => say(title, installation.logs.slice(-6_000)));
   for (const [i, id] of ids.entries())
     await installation.call('POST', '/v1/monitors', {
       id,
@@ -212,7 +216,7 @@ async function play(row: Row, setup: string, context: TestContext): Promise<void
 }
 
 async function sufferFault(
-  { fault, end, pace = QUICK }: Row,
+  { fault, end, isLostLine, pace = QUICK }: Row,
   ids: readonly string[],
   title: string,
   check: TestContext['expect'],
@@ -221,6 +225,11 @@ async function sufferFault(
   const heard = installation.notifications.length;
   await fault?.();
   await sleep(pace.faultMs);
+  const listNotices = () =>
+    installation.notifications
+      .slice(heard)
+      .flatMap(({ type, summary }) => (/^monitoring\.(failing|unknown)$/.test(type) ? summary : []));
+  if (isLostLine) await until('the notice', () => listNotices().length);
   if (fault !== undefined) await (end?.() ?? internet.heal());
   await untilUp(ids, fault === undefined ? 0 : Date.now()).catch((error: unknown) =>
     check.soft(error).toBeUndefined(),
@@ -240,6 +249,7 @@ async function sufferFault(
     );
   say(title, `up to ${Math.round(unmeasuredMs / 1_000)} s not measured${told.join('')}`);
   check.soft(reasons, 'incidents').toEqual([]);
+  if (isLostLine) check.soft(listNotices(), 'notices').toHaveLength(1);
   check.soft(downMs, 'downtime in ms').toBe(0);
   // Or else the fault has not reached the agents. Those of other machines go on checking while the server is off.
   if (fault !== undefined && end === undefined)
