@@ -223,8 +223,11 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     problems.unshift(...this.#reconnection.hold(problems, stored, nowMs));
     const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
     const isSlowDue = !isQuiet || Math.abs(nowMs - this.#slowAtMs) >= SLOW_EVERY_MS;
+    // After a start every monitor is overdue, which the notice of the gap has said already.
+    const isCatchingUp =
+      this.deps.own?.isSettling === true && !stored.some(({ topic }) => topic === 'rounds.overdue');
     const others = await Promise.all([
-      this.#overdue.findNotices(nowMs),
+      isCatchingUp ? [] : this.#overdue.findNotices(nowMs),
       this.deps.chats?.findNotices(stored) ?? [],
       isSlowDue ? findSlowNotices(this.deps, stored, nowMs) : [],
       isSlowDue ? this.#gaps.findNotices(stored, nowMs) : [],
