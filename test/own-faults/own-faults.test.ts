@@ -228,7 +228,9 @@ async function sufferFault(
   const listNotices = () =>
     installation.notifications
       .slice(heard)
-      .flatMap(({ type, summary }) => (/^monitoring\.(failing|unknown)$/.test(type) ? summary : []));
+      .flatMap(({ type, summary }) =>
+        /^monitoring\.(failing|unknown)$/.test(type) ? summary : [],
+      );
   if (isLostLine) await until('the notice', () => listNotices().length);
   if (fault !== undefined) await (end?.() ?? internet.heal());
   await untilUp(ids, fault === undefined ? 0 : Date.now()).catch((error: unknown) =>

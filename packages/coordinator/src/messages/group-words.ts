@@ -77,6 +77,11 @@ export function describeSharedEnd(
   const words = { lead, isStillFailing, ...(down > 0 && nameOthersInText(message, true)) };
   const lasted = fact('Lasted', length);
   if (!up) return { ...words, title: [...rest, ...notUp].join('; '), facts: [lasted] };
+  // The title has the length of the group's outage, and reports have each monitor's own.
+  const isPart = up.count > 1 && up === end.monitors[0] && formatSpan(ownMs) !== length;
+  const ownPart = isPart
+    ? [fact('Of that', `${up.first.name} was down for ${formatSpan(ownMs)}`)]
+    : [];
   const tail = [countOthers(up.count - 1), ...notUp].join('; ');
   const whole = `is up again after ${length}${tail}`;
   // Without its last clause the title would be an all-clear, so the length gives way.
@@ -85,6 +90,6 @@ export function describeSharedEnd(
   return {
     ...words,
     title: [title, ...rest].join('; '),
-    facts: isTight ? [...facts, lasted] : facts,
+    facts: [...facts, ...(isTight ? [lasted] : []), ...ownPart],
   };
 }

@@ -349,6 +349,14 @@ test.each([
   expect(read({ type: 'incident.resolved', outageMs: 60_000, end }).title).toBe(title);
 });
 
+test('the end of a group also gives the length that reports of the named monitor show', () => {
+  const monitors = [{ how: 'recovered', count: 2, first: { id: 'checkout', name: 'Checkout' } }];
+  const end = { sinceMs: Date.parse(since), laterMs: 240_000, monitors };
+  const { title, facts } = read({ type: 'incident.resolved', outageMs: 60_000, end });
+  expect(title).toBe('Checkout is up again after 5 min, and 1 monitor with it');
+  expect(facts).toContainEqual({ label: 'Of that', value: 'Checkout was down for 1 min' });
+});
+
 test('a title keeps the digits of the phone that acknowledged', () => {
   const acknowledged = { by: 'night-shift-sms (phone ending in 104)', note: null };
   expect(read({ type: 'incident.acknowledged', acknowledged }).title).toContain(
