@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { geoEquirectangular, geoPath } from 'd3-geo';
 import { build } from 'esbuild';
 import { feature } from 'topojson-client';
-import type { GeometryCollection, Topology } from 'topojson-specification';
 import { PARTS } from './freshness.ts';
 import { ROOT } from '../steps.mjs';
 
@@ -74,7 +73,7 @@ async function writeAtomically(file: string, text: string): Promise<void> {
 /** The world's land from 77 degrees north to 55 south, at two units a degree. */
 async function landPath(): Promise<string> {
   const file = new URL(import.meta.resolve('world-atlas/land-110m.json'));
-  const world = JSON.parse(await readFile(file, 'utf8')) as Topology<{ land: GeometryCollection }>;
+  const world = JSON.parse(await readFile(file, 'utf8')) as Parameters<typeof feature>[0];
   const projection = geoEquirectangular()
     .scale(360 / Math.PI)
     .translate([360, 154])
@@ -82,7 +81,7 @@ async function landPath(): Promise<string> {
       [0, 0],
       [720, 264],
     ]);
-  return geoPath(projection).digits(0)(feature(world, world.objects.land)) ?? '';
+  return geoPath(projection).digits(0)(feature(world, 'land')) ?? '';
 }
 
 async function bundleScript(script: string): Promise<string> {

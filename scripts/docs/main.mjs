@@ -1,4 +1,4 @@
-// `npm run docs`: writes the reference of commands, settings and fields from the built program.
+// `npm run docs`: writes the reference of commands, settings and fields from the sources.
 // With `--check` it only names the pages that are out of date.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

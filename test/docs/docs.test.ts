@@ -1,7 +1,7 @@
 /** Checks the docs against the code: paths exist, all errors are listed, and the reference is generated. */
 // @module-tag main
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CHANNEL_KINDS, ERROR_CATALOGUE } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
@@ -12,8 +12,9 @@ const filesIn = (folder: string, recursive: boolean): string[] =>
   readdirSync(join(ROOT, folder), { recursive, encoding: 'utf8' }).map((name) =>
     join(folder, name),
   );
-const DOCUMENTS = [...filesIn('.', false), ...filesIn('docs', true)].filter((path) =>
-  path.endsWith('.md'),
+const DOCUMENTS = globSync(
+  ['*.md', 'docs/**/*.md', '{scripts,packages}/*/README.md', 'packages/*/src/**/README.md'],
+  { cwd: ROOT },
 );
 
 /** Explicit ones, and those that GitHub derives from headings. */

@@ -1,4 +1,4 @@
-/** Released agents and verifiers refuse a field of a check that they do not know. CONTRIBUTING.md has the steps for a new one. */
+/** Released agents and verifiers refuse a field of a check that they do not know. */
 // @module-tag scenario
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -92,7 +92,7 @@ const complete = (input: object) =>
 test('each field that the previous release lacks has an example', ({ skip }) => {
   const known = listFields(older ?? skip(NOT_BUILT));
   const added = listFields(today).filter((one) => !known.includes(one) && !(one in EXAMPLES));
-  expect(added, 'see "A new field of a check" in CONTRIBUTING.md').toEqual([]);
+  expect(added, 'see packages/protocol/src/check-definitions/README.md').toEqual([]);
 });
 
 describe.each(Object.entries(EXAMPLES))('%s', (field, { monitor, change }) => {

@@ -1,4 +1,4 @@
-/** The sender of each channel type. CONTRIBUTING.md has the steps for a new type. */
+/** The sender of each channel type. The package's README.md has the steps for a new type. */
 import type { OutboundClient } from '@trustmonitor/outbound';
 import { TrustMonitorError, type ChannelType, type OpenedChannel } from '@trustmonitor/protocol';
 import { deliverAlertmanager } from './senders/alertmanager.ts';

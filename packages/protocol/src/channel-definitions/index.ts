@@ -1,4 +1,4 @@
-/** The channel types, in display order. CONTRIBUTING.md has the steps for a new one. */
+/** The channel types, in display order. packages/channels/README.md has the steps for a new one. */
 import { ALERTMANAGER } from './alertmanager.ts';
 import { APPRISE } from './apprise.ts';
 import { DISCORD, GOOGLE_CHAT, SLACK, TEAMS } from './chat-webhooks.ts';
