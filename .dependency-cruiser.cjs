@@ -103,7 +103,7 @@ module.exports = {
       to: {
         path: '^packages/(?!$1/)',
         pathNot: [
-          '^packages/[^/]+/src/(((yaml|diagnosis|monitors-file|platform/backups|borrowed|node|validate|files|sigstore|x509|routing)/)?index|for-commands)\\.ts$',
+          '^packages/[^/]+/src/(((yaml|diagnosis|monitors-file|platform/backups|borrowed|node|validate|files|sigstore|x509|routing)/)?index|for-commands|authorities)\\.ts$',
           // They export each module, because an index would make every command load the whole package.
           '^packages/(cli-base|supervisor|auditor)/src/',
         ],
