@@ -1,6 +1,11 @@
 /** What one region's agent reported in one round: every attempt, as it was signed. */
 import { route } from '@trustmonitor/client';
-import { isValuesResult, type RawVote, type RoundDetail } from '@trustmonitor/protocol';
+import {
+  findKeyExchange,
+  isValuesResult,
+  type RawVote,
+  type RoundDetail,
+} from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { bytes, latency, plural, shortDigest, withLocalTimes } from '../model/words.ts';
 import { Facts, LoadState } from '../parts/basics.tsx';
@@ -137,7 +142,9 @@ function Seen({ vote: { result } }: { readonly vote: RawVote }) {
           seen.bodyBytes !== null && { name: 'Body', value: bytes(seen.bodyBytes) },
           seen.tlsVersion !== null && {
             name: 'TLS',
-            value: `${seen.tlsVersion}, ${seen.tlsCipher ?? '?'}`,
+            value: [seen.tlsVersion, seen.tlsCipher, findKeyExchange(result)]
+              .filter(Boolean)
+              .join(', '),
           },
           leaf !== undefined && {
             name: 'Certificate',

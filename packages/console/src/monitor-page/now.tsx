@@ -1,6 +1,11 @@
 /** Each region's latest result, from the last round and live votes. */
 import { route } from '@trustmonitor/client';
-import type { RoundDetail, RoundResource } from '@trustmonitor/protocol';
+import {
+  findKeyExchange,
+  isPostQuantum,
+  type RoundDetail,
+  type RoundResource,
+} from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useLive } from '../api/live.ts';
 import { useLastSeen, useResource } from '../api/resource.ts';
@@ -87,6 +92,7 @@ function RegionNow({ region, isNamed, newest, last, cast, isLoading }: RegionNow
   const tone = toneOfVote(vote);
   const failure = result?.result.failure ?? null;
   const certificate = result?.result.response?.certificates[0];
+  const keyExchange = result && findKeyExchange(result.result);
   return (
     <li className={`tone-${tone}`} data-region={region}>
       <span className="region">
@@ -108,6 +114,11 @@ function RegionNow({ region, isNamed, newest, last, cast, isLoading }: RegionNow
       {certificate !== undefined && (
         <span className="muted">
           certificate until <Moment at={certificate.notAfter} show="day" />
+        </span>
+      )}
+      {keyExchange !== null && (
+        <span className="muted">
+          key exchange {keyExchange}, {isPostQuantum(keyExchange) ? '' : 'not '}post-quantum
         </span>
       )}
     </li>

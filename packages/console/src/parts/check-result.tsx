@@ -1,5 +1,5 @@
 /** The live result of a one-off check: a card per region, and the verdict. */
-import { shownLatencyUsOf } from '@trustmonitor/protocol';
+import { findKeyExchange, shownLatencyUsOf } from '@trustmonitor/protocol';
 import { useEffect, useRef, useState } from 'react';
 import { runCheck } from '../api/check-stream.ts';
 import { useRegions } from '../api/regions.ts';
@@ -101,6 +101,7 @@ function Region({ region: { region, state, attempts } }: { readonly region: Regi
             seen.address ?? '',
             seen.bodyBytes === null ? '' : bytes(seen.bodyBytes),
             seen.tlsVersion ?? '',
+            (last && findKeyExchange(last)) ?? '',
           ]
             .filter(Boolean)
             .join(' · ')}

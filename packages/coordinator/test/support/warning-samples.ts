@@ -14,6 +14,7 @@ export async function warningSamples(api: ApiClient) {
   });
   return {
     'GET /v1/domains': () => ({ path: '/v1/domains', status: 200 }),
+    'GET /v1/key-exchanges': () => ({ path: '/v1/key-exchanges', status: 200 }),
     'GET /v1/firing-alerts': () => ({ path: '/v1/firing-alerts', status: 200 }),
     'GET /v1/alert-review': () => ({ path: '/v1/alert-review', status: 200 }),
     'GET /v1/alert-review/alerts': () => ({ path: '/v1/alert-review/alerts', status: 200 }),

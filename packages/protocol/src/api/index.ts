@@ -12,6 +12,7 @@ export * from './checks.ts';
 export * from './client-removal.ts';
 export * from './deployments.ts';
 export * from './domains.ts';
+export * from './key-exchanges.ts';
 export * from './drain.ts';
 export * from './broker-gateway.ts';
 export * from './enrolment.ts';

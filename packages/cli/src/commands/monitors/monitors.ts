@@ -33,6 +33,7 @@ import { selectorOf } from '../../platform/input/selector.ts';
 import { deleteCommand, switchCommand } from './bulk.ts';
 import { checkNowCommand } from './check-now.ts';
 import { targetFrom } from './check/target.ts';
+import { keyExchangesCommand } from './key-exchanges.ts';
 import { tuneCommand } from './tune.ts';
 import { readUptime } from './uptime.ts';
 
@@ -96,6 +97,7 @@ export function command(context: Context): Command {
     .addCommand(switchCommand('pause', context))
     .addCommand(switchCommand('resume', context))
     .addCommand(checkNowCommand(context))
+    .addCommand(keyExchangesCommand(context))
     .addCommand(tuneCommand(context));
 }
 

@@ -6,6 +6,7 @@ import { alertAnswerRoutes, alertRoutes, firingAlertRoutes } from './alerts/aler
 import { warningAckRoutes, warningRoutes } from './warnings.ts';
 import { auditRoutes } from './audit.ts';
 import { banRoutes } from './api-bans.ts';
+import { keyExchangeRoutes } from './monitors/key-exchanges.ts';
 import { baselineRoutes } from './anomalies.ts';
 import { borrowedRoutes } from './second-opinions.ts';
 import { clientRemovalRoutes } from './monitors/client-removals.ts';
@@ -124,6 +125,7 @@ export const ROUTES: readonly Routes[] = [
   trafficRoutes,
   trafficBanRoutes,
   baselineRoutes,
+  keyExchangeRoutes,
   reportRoutes,
   reportLinkRoutes,
   reportEmailRoutes,

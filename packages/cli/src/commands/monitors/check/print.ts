@@ -1,5 +1,6 @@
 /** Renders the events of a one-off check. */
 import {
+  findKeyExchange,
   listShownSteps,
   listValueProblems,
   longestPhasesOf,
@@ -124,10 +125,12 @@ export class CheckPrinter {
   }
 }
 
-function describeResult({ response, failure }: Result): string {
+function describeResult(result: Result): string {
+  const { response, failure } = result;
   const parts = [
     String(response?.status ?? ''),
     response?.address ?? '',
+    findKeyExchange(result) ?? '',
     response?.icmp ? `${response.icmp.received} of ${response.icmp.sent} packets returned` : '',
     failure === null ? '' : `${failure.class}: ${failure.detail}`,
   ];
