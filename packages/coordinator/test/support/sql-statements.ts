@@ -28,6 +28,8 @@ export interface Statement {
   readonly name: string;
   /** The source of its options, or nothing. */
   readonly options: string;
+  /** The type of its rows, if it states one. */
+  readonly row?: ts.TypeNode | undefined;
   /** Every form of its text. `given`: for other parameters, an expression that lists their values. */
   texts(given: Given): string[];
 }
@@ -47,7 +49,7 @@ export function findStatements(): Statement[] {
 
 const parsed = new Map<string, ts.SourceFile>();
 
-function parse(path: string): ts.SourceFile {
+export function parse(path: string): ts.SourceFile {
   const file =
     parsed.get(path) ??
     ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.Latest, true);
@@ -75,12 +77,13 @@ function statementOf(sql: ts.Expression): Statement {
   const source = sql.getSourceFile();
   const file = relative(SOURCE, source.fileName);
   const { line } = source.getLineAndCharacterOfPosition(sql.getStart());
-  const all = (sql.parent as ts.CallExpression).arguments;
+  const { arguments: all, typeArguments } = sql.parent as ts.CallExpression;
   const within = ts.findAncestor(sql, ts.isFunctionDeclaration);
   return {
     place: `${file}:${line + 1}`,
     name: `${file} ${within?.name?.text ?? ''}`.trim(),
     options: all[all.indexOf(sql) + 2]?.getText() ?? '',
+    row: typeArguments?.[0],
     texts: (given) =>
       NOT_PREPARABLE.test(sql.getText())
         ? []

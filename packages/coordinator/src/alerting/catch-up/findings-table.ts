@@ -51,7 +51,7 @@ export async function insertFinding(
 export async function takeFindings(
   tx: Queryable,
 ): Promise<Pick<Finding, keyof Span | 'outages'>[]> {
-  const { rows } = await tx.query<Finding>(
+  const { rows } = await tx.query<Pick<Finding, keyof Span | 'outages'>>(
     `with taken as (delete from caught_up where not is_announced returning *),
           merged as (
             insert into caught_up (monitor, from_ms, to_ms, at_ms, down_until_ms, is_announced)

@@ -37,7 +37,7 @@ export interface Queryable {
   /**
    * Throws `postgres.unavailable` for transient errors, and the driver's error for permanent ones. A lane of
    * requests also throws `server.busy`.
-   * `Row` is the caller's unchecked declaration of the row type. For `$now` and `$settled`, see `time-parameters.ts`.
+   * `statements.test.ts` holds `Row` against the statement's columns. For `$now` and `$settled`, see `time-parameters.ts`.
    */
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters
   query<Row extends pg.QueryResultRow>(

@@ -1,10 +1,12 @@
-/** PostgreSQL prepares the SQL statements of the source against the migrated schema. */
+/** PostgreSQL prepares and describes the SQL statements of the source against the migrated schema. */
+import pg from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
 import { bindTimes } from '../../../src/platform/store/time-parameters.ts';
 import { testStore } from '../../support/database.ts';
+import { listMismatches, openDescriber, openRowTypes } from '../../support/sql-rows.ts';
 import { findStatements, type Given, type Statement } from '../../support/sql-statements.ts';
 
-const { database } = await testStore();
+const { database, url } = await testStore();
 
 const LEVEL = { level: "['hour', 'day']" };
 const RECORDS = { table: "['record', 'held_record']" };
@@ -107,11 +109,12 @@ const namesWith = (isWanted: (text: string) => boolean, among = checked) =>
 
 let prepared = 0;
 
-function prepare(text: string): string {
+function bind(text: string): string {
   const length = Math.max(0, ...(text.match(/(?<=\$)\d+/g) ?? []).map(Number));
-  const [bound] = bindTimes(text, Array.from({ length }), { $now: 0, $settled: 0 });
-  return `prepare s${prepared++} as ${bound}`;
+  return bindTimes(text, Array.from({ length }), { $now: 0, $settled: 0 })[0];
 }
+
+const prepare = (text: string): string => `prepare s${prepared++} as ${bind(text)}`;
 
 /** Parsing locks every table that a statement reads, also through a view. A partition would be counted under its own name. */
 function selectUnwatchedTables(text: string): Promise<string[]> {
@@ -154,6 +157,34 @@ test('a statement with a wrong column is reported', async () => {
     texts: () => ['select nam from monitor'],
   };
   expect(await faultsOf(wrong)).toEqual([expect.stringContaining('"nam" does not exist')]);
+});
+
+test('every field of a row is a column of its statement, and has that column’s type', async () => {
+  const client = new pg.Client(url);
+  await client.connect();
+  onTestFinished(() => client.end());
+  const describe = await openDescriber(client);
+  const typed = checked.filter(({ row }) => row !== undefined);
+  const listFields = openRowTypes(typed.map(({ row }) => row!));
+  const faults = new Set<string>();
+  for (const statement of typed) {
+    for (const text of textsOf(statement)) {
+      for (const fault of listMismatches(listFields(statement.row!), await describe(bind(text))))
+        faults.add(`${statement.place}: ${fault}`);
+    }
+  }
+  expect([...faults]).toEqual([]);
+  expect(typed.flatMap(({ row }) => listFields(row!)).length).toBeGreaterThan(1_500);
+
+  const wrong = ['total', 'missing'].map((name) => ({
+    name,
+    isOptional: false,
+    kinds: ['number'],
+  }));
+  expect(listMismatches(wrong, await describe('select count(*) as total'))).toEqual([
+    'total is int8, which arrives as string',
+    'missing is not selected',
+  ]);
 });
 
 test('every statement names its clock, and a deletion by age the settled one', () => {

@@ -17,7 +17,7 @@ export async function selectPackedLeaves(
 ): Promise<Map<number, Uint8Array>> {
   const found = new Map<number, Uint8Array>();
   if (places.length === 0) return found;
-  const { rows } = await db.query<Tile>(
+  const { rows } = await db.query<Omit<Tile, 'batches'>>(
     'select tile, bodies from log_leaves where tile = any($1::bigint[])',
     [[...new Set(places.map((place) => Math.floor(place / TILE_WIDTH)))]],
   );

@@ -149,7 +149,7 @@ async function selectPage(
   before: Uuid7 | null,
 ): Promise<Omit<Row, 'marks'>[]> {
   const endMs = Math.ceil(beforeMs / MINUTE_MS) * MINUTE_MS;
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<Omit<Row, 'marks'>>(
     `select id, to_json(keys) as keys, entries from journal
       where id >= uuid7_floor($2)
         and id < coalesce($4::uuid, uuid7_floor($3), 'ffffffff-ffff-ffff-ffff-ffffffffffff')

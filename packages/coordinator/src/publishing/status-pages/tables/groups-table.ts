@@ -45,7 +45,7 @@ export async function selectMembers(
   db: Queryable,
   ids: readonly Uuid7[],
 ): Promise<Pick<GroupPlace, 'id' | 'monitor'>[]> {
-  const { rows } = await db.query<GroupPlace>(
+  const { rows } = await db.query<Pick<GroupPlace, 'id' | 'monitor'>>(
     `select id, monitor from incident where id = any(${withMembers('$1::uuid[]')})`,
     [ids],
   );
