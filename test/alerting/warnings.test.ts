@@ -90,16 +90,17 @@ function serveTls(lifeDays: number, leftDays: number) {
   return serveWith(issue(lifeDays, leftDays), () => issue(90, 89), authority.certificate);
 }
 
-/** For a monitor that needs no quick rounds. A short timeout may pass on a busy machine, which is a warning of its own. */
+/** A short timeout may pass on a busy machine, which is a warning of its own. */
 const CALM = { interval: '10s', timeout: '10s', mode: 'all' };
+const QUICK = { interval: '1s', timeout: '1s', mode: 'rotate' };
 
 async function watch(id: string, settings: object): Promise<void> {
-  const quick = { interval: '1s', timeout: '1s', alerts: [{ notify: 'warned' }] };
   const warnings = { slow: '2s', moved: '0s', warn: '0s', region: '0s' };
   const answer = await api.call('POST', '/v1/monitors', {
     id,
     name: id,
-    ...quick,
+    ...CALM,
+    alerts: [{ notify: 'warned' }],
     warnings,
     ...settings,
   });
@@ -165,9 +166,9 @@ async function curl(url: string, format: string): Promise<string> {
 }
 
 // These stay silent through all tests below. Their certificates are due for renewal, and no more.
-await watch('warned-healthy', { url: (await serve()).url, ...CALM });
-await watch('warned-45-days', { ...(await serveTls(45, 15)).settings, ...CALM });
-await watch('warned-6-days', { ...(await serveTls(6, 2)).settings, ...CALM });
+await watch('warned-healthy', { url: (await serve()).url });
+await watch('warned-45-days', (await serveTls(45, 15)).settings);
+await watch('warned-6-days', (await serveTls(6, 2)).settings);
 
 const elsewhere = (await serve()).url.replace('127.0.0.1', 'localhost');
 
@@ -238,11 +239,11 @@ const CASES: readonly Case[] = [
   },
 ];
 
-test.concurrent.each(CASES)('$kind: $summary', async (one) => {
+test.concurrent.each(CASES)('$kind: $summary', { tags: 'long' }, async (one) => {
   const { kind, name = kind, settings, problem, summary, judged } = one;
   const id = `warned-${name.toLowerCase()}`;
   const target = await serve();
-  await watch(id, { url: target.url, ...settings });
+  await watch(id, { url: target.url, ...QUICK, ...settings });
   target.handler = problem;
   expect(await curl(target.url, judged[0])).toMatch(judged[1]);
   const opened = await notified('warning.opened', id);
@@ -341,7 +342,7 @@ const chromium = findChromium();
 test.skipIf(because('there is no chromium here', chromium === null))(
   'the console leads from a monitor to its warning, and acknowledges it',
   async () => {
-    await watch('warned-shown', { ...(await serveTls(90, 2.5)).settings, ...CALM });
+    await watch('warned-shown', (await serveTls(90, 2.5)).settings);
     await notified('warning.opened', 'warned-shown');
     const browser = await startChromium(chromium!);
     onTestFinished(() => browser.close());

@@ -78,7 +78,7 @@ needs(
 
 test('an outage has the server’s words, and the previous release verifies it', async ({ skip }) => {
   const monitors = `apiVersion: trustmonitor/v1
-defaults: { interval: 3s, confirm: { rounds: 1, after: 0s } }
+defaults: { interval: 6s, confirm: { rounds: 1, after: 0s } }
 monitors:
   - { name: Orders, url: 'postgres://${role}:\${DB_PASSWORD}@${place}' }
   - { name: Web, url: 'docker://web' }

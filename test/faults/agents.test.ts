@@ -1,6 +1,7 @@
 /** Agents are killed, paused, or get broken DNS; regions lose packets. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { setTimeout as pause } from 'node:timers/promises';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,6 +1,7 @@
 /** Two coordinators: killed at any statement, partitioned, or missing their signing key. */
 // @module-tag scenario
 // @module-tag timed
+// @module-tag soak
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';

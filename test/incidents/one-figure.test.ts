@@ -197,8 +197,7 @@ test('during an outage, across a crash, and just after it', async () => {
   const monitor = {
     id: 'shop',
     url: target.url,
-    interval: '2s',
-    timeout: '2s',
+    interval: '6s',
     confirm: { rounds: 2, after: '1s' },
   };
   await call('/v1/channels', { id: 'ops', type: 'webhook', url: receiver.url });

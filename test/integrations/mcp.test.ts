@@ -81,7 +81,7 @@ test('follows an outage from apply to silence', async () => {
   const shop = {
     id,
     url: target.url,
-    interval: '2s',
+    interval: '6s',
     confirm: { rounds: 1, after: '0s' },
     http: { headers: { 'x-key': { secret: '${TM_TOKEN}' } } },
     assertions: ['body == "ok"'],

@@ -11,6 +11,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { say } from '../faults/support/scale.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { DESKTOP, PHONE, review } from '../support/review-page.ts';
@@ -18,7 +19,7 @@ import { Lab, REGIONS, SERVERS, agentOf, whyNoLab } from './support/lab.ts';
 import { ROOT } from './support/site.ts';
 
 const NAME_SERVER = '10.128.0.53';
-const WAYS = {
+const ALL_WAYS = {
   dns: { phases: ['resolveUs'] },
   connect: { phases: ['connectUs'] },
   tls: { phases: ['tlsUs'] },
@@ -27,9 +28,14 @@ const WAYS = {
   address: { phases: ['processingUs'], addresses: ['10.128.6.2'] },
   region: { phases: ['processingUs'], regions: ['us-east'] },
 };
+/** The command line and the console look back at these two. */
+const WAYS = isLongRun ? ALL_WAYS : { server: ALL_WAYS.server, region: ALL_WAYS.region };
 const IDS = [...Object.keys(WAYS), 'quiet'];
 const ADDRESSES = Object.fromEntries(
-  IDS.map((id, i) => [id, (id === 'address' ? [1, 2] : [1]).map((n) => `10.128.${i + 1}.${n}`)]),
+  [...Object.keys(ALL_WAYS), 'quiet'].map((id, i) => [
+    id,
+    (id === 'address' ? [1, 2] : [1]).map((n) => `10.128.${i + 1}.${n}`),
+  ]),
 );
 /** Of each region. With fewer before a period, the period itself would count towards the usual. */
 const CHECKS = 9;

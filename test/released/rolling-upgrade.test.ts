@@ -83,8 +83,7 @@ test.skipIf(because(NOT_BUILT, network === null))(
     const before = new Outages(network!);
     for (const id of IDS) {
       await network!.api.call('PUT', `/v1/channels/${id}`, pager(id, nameRoutingKey(id)));
-      const settings = { interval: '2s', timeout: '2s', alerts: [{ notify: id }] };
-      const target = await before.watch(id, settings);
+      const target = await before.watch(id, { interval: '6s', alerts: [{ notify: id }] });
       onTestFinished(() => target.close());
       targets.set(id, target);
     }

@@ -46,7 +46,7 @@ test('one command installs a server whose own agent proves an outage', async () 
   const read = (name: string) => readFile(join(folder, 'var/lib/trustmonitor', name), 'utf8');
   const api = new ApiClient(`http://127.0.0.1:${http}`, (await read('admin.token')).trim());
   const monitor = { id: 'closed', type: 'tcp', host: '127.0.0.1', port: await closedPort() };
-  const quick = { interval: '2s', timeout: '1s', confirm: { rounds: 1, after: '0s' } };
+  const quick = { interval: '6s', confirm: { rounds: 1, after: '0s' } };
   expect((await api.call('POST', '/v1/monitors', { ...monitor, ...quick })).status).toBe(201);
   const incident = await until('an incident', async () => (await api.incidents('closed')).data[0]);
   expect(incident.regions).toEqual(['local']);

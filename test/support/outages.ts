@@ -7,10 +7,14 @@ import { promisify } from 'node:util';
 import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import type { Network } from './launch.ts';
+import { isLongRun } from './long-run.ts';
 import { CLI } from './program.ts';
 import { startTarget, type Target } from './target.ts';
 
 const run = promisify(execFile);
+
+/** The interval also bounds the timeout. On the gate's full cores, a healthy target can take seconds to answer. */
+const PACE = isLongRun ? { interval: '1s', timeout: '1s' } : { interval: '6s' };
 
 export class Outages {
   readonly #network: Pick<Network, 'api' | 'rootFile'>;
@@ -30,8 +34,7 @@ export class Outages {
       id,
       name: id,
       url: target.url,
-      interval: '1s',
-      timeout: '1s',
+      ...PACE,
       confirm: { rounds: 2, after: '1s' },
       ...settings,
     };

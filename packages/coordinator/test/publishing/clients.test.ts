@@ -3,6 +3,7 @@
  * another client. Each medium must also hold the client's own marker, or its reader would be blind.
  */
 // @module-tag scenario
+// @module-tag soak
 import {
   formatTimestamp,
   type IncidentResource,

@@ -95,10 +95,10 @@ test.each(writes.filter(isPing))('$name takes a body of any size', async (route)
 });
 
 const listTexts = ({ fields }: Route) => fields.filter(({ schema }) => isText(schema));
-/** A plan has every field of monitors and channels. Of the other routes that have them, the gate fills every eighth. */
+/** Of a route with many fields, such as those of monitors and channels, the gate fills every eighth. */
 function sampleTexts(route: Route) {
   const texts = [...listTexts(route).entries()];
-  const isWhole = isLongRun || route.name === 'POST /v1/plan' || texts.length <= 40;
+  const isWhole = isLongRun || texts.length <= 40;
   return texts.filter(([i]) => isWhole || (i + writes.indexOf(route)) % 8 === 0);
 }
 
