@@ -39,7 +39,6 @@ export function openRowTypes(rows: readonly ts.TypeNode[]): (row: ts.TypeNode) =
   const options: ts.CompilerOptions = {
     strict: true,
     module: ts.ModuleKind.NodeNext,
-    customConditions: ['@trustmonitor/source'],
     lib: ['lib.esnext.d.ts'],
     types: ['node'],
   };
