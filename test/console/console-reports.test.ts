@@ -47,6 +47,7 @@ test('reports, SLAs and links', async ({ skip }) => {
   const outages = new Outages(network);
   await using target = await outages.watch('invoices', {
     name: 'Invoices',
+    interval: '6s',
     group: GROUP,
     alerts: [],
   });
@@ -109,7 +110,7 @@ test('reports, SLAs and links', async ({ skip }) => {
     async () => {
       await page.reload();
       await preview.getByText('History, as the report lists it').click();
-      return (await preview.innerText()).includes('interval changed from 1 s to 10 min') || null;
+      return (await preview.innerText()).includes('interval changed from 6 s to 10 min') || null;
     },
     undefined,
     1_000,

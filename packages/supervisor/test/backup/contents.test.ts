@@ -1,4 +1,4 @@
-import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -23,4 +23,23 @@ test('a file that is renamed while its folder is read is in the backup once', as
   expect(entries.map(({ body }) => String(body)).toSorted()).toEqual(
     [...older, 'newest'].toSorted(),
   );
+});
+
+test('a backup holds every file that a start cannot make again', async () => {
+  const paths = pathsOf(await mkdtemp(join(tmpdir(), 'tm-contents-')));
+  onTestFinished(() => rm(paths.root, { recursive: true }));
+  await mkdir(paths.keysFolder);
+  const needed = [
+    paths.secretKeyFile,
+    paths.adminTokenFile,
+    paths.rootFile,
+    paths.rootKeyFile,
+    paths.logKeyFile,
+    paths.reportKeyFile,
+    paths.keyringFile,
+  ];
+  for (const path of [...needed, paths.lockFile]) await writeFile(path, path);
+
+  const entries = await readDataFiles({ places: null, paths, environment: {} }, () => undefined);
+  expect(entries.map(({ body }) => String(body)).toSorted()).toEqual(needed.toSorted());
 });
