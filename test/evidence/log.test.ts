@@ -18,7 +18,7 @@ import { startTarget } from '../support/target.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 
-/** The soak waits out the witnesses' grace, and the gate moves the clock. */
+/** The soak waits out the witnesses' grace, and a short run moves the clock. */
 const world = canShiftClocks && !isLongRun ? shiftedMachines()('world') : null;
 const network = await startNetwork({
   members: REGIONS.map((region) => ({ region, group: `provider-${region}` })),

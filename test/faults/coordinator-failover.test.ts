@@ -38,7 +38,7 @@ const KINDS = [
   },
 ] as const;
 const SEEDS = listSeeds(scaled('failover', { full: 3, fast: 1, unit: 'seeds' }));
-/** An audit can wait a minute for the agents, so the gate has one. */
+/** An audit can wait a minute for the agents, so a short run has one. */
 const USUAL = { signsGapEarly: false, isPooled: false, losesLeader: false, isAudited: isLongRun };
 /** vanished-primary.test.ts has the smallest twins in which packets are dropped. */
 const CASES = SEEDS.flatMap((seed) =>

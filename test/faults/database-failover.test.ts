@@ -21,7 +21,7 @@ import { sampleLoss } from './support/scale.ts';
 
 const run = promisify(execFile);
 
-/** coordinator-failover.test.ts has the gate's failover behind PgBouncer in which packets are refused. */
+/** coordinator-failover.test.ts has the short run's failover behind PgBouncer in which packets are refused. */
 const CASES = sampleLoss('dropped');
 
 test.for(CASES)(

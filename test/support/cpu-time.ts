@@ -1,4 +1,4 @@
-/** Tells the gate's progress lines the CPU time of a file and of the processes that it started. The shared servers are not counted. */
+/** Measures the CPU time of a file and of the processes that it started, for the budget of the gate. The shared servers are not counted. */
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll } from 'vitest';
 

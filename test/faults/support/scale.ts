@@ -8,7 +8,7 @@ import { isLongRun } from '../../support/long-run.ts';
  */
 export const promisedMs = (ms: number): number => (isLongRun ? ms : ms + 180_000);
 
-/** Both ways to lose a link in the soak, or else this one. Each link has a test of either way in the gate. */
+/** Both ways to lose a link in the soak, or else this one. Each link has a short test of either way. */
 export const sampleLoss = (loss: Loss): readonly Loss[] => (isLongRun ? LOSSES : [loss]);
 
 export interface Scale {
