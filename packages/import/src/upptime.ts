@@ -42,7 +42,7 @@ const configGuide = (templates: string): Guide => ({
 
 export const SITE: Guide = {
   defaults: { type: 'local', maxRetries: 3, connectTimeout: 30, method: 'GET' },
-  off: 'ipv6 __dangerous__*',
+  off: 'ipv4 ipv6 __dangerous__*',
   numbers: 'maxResponseTime maxRedirects requestTimeout',
   harmless: { "changes only Upptime's page and log": 'icon verbose' },
   instead: {
@@ -123,7 +123,7 @@ function draftSite(site: Fields, where: string, interval: number, note: AddNote)
 function probeOf(site: Fields, note: AddNote): Probed {
   const url = textOf(site['url'])?.trim() ?? '';
   const host = url.replace(/^[a-z]+:\/\//i, '').replace(/\/.*$/s, '');
-  const ipFamily = isTrue(site['ipv6']) ? 'ipv6' : null;
+  const ipFamily = ['ipv6', 'ipv4'].find((family) => isTrue(site[family])) ?? null;
   if (url.includes('${DYNAMIC_')) note('sends 1 for its random values');
   switch (textOf(site['check'])) {
     case 'tcp-ping': {

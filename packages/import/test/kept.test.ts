@@ -32,6 +32,16 @@ test.each([
   expect(lossesOf(read(own))).toEqual([expect.stringMatching(/^recipient: /)]);
 });
 
+test('Upptime: `ipv4` is kept, and is no loss', () => {
+  const imported = upptime({ ipv4: true });
+  expect(imported.monitors).toMatchObject([{ ipFamily: 'ipv4' }]);
+  expect(imported.notes).toEqual(upptime({}).notes);
+});
+
+test('Gatus: a WebDAV method is kept', () => {
+  expect(gatus({ method: 'PROPFIND' }).monitors).toMatchObject([{ http: { method: 'PROPFIND' } }]);
+});
+
 test('a monitor is named when its channel turns out to be invalid', () => {
   const imported = gatus({ alerts: [{ type: 'gotify' }] }, { gotify: { token: 'a' } });
   expect(lossesOf(imported)).toContain('recipient: does not notify gotify, which was left out');

@@ -1,5 +1,6 @@
 /** Marks the fields that came with formats 5 and 7 of evidence files, so that a file's format follows from its content. */
 import Type, { type TSchema } from 'typebox';
+import { QUERY_METHODS } from './http-methods.ts';
 
 /** Published with the schemas, for other verifiers. */
 const SINCE_5 = 'format 5';
@@ -44,8 +45,14 @@ export function hasFieldSince5(schema: object, value: unknown): boolean {
 /** Whether a check, or any part of one, has a setting or an assertion that came with format 7. */
 export function hasSettingSince7(part: unknown): boolean {
   if (typeof part !== 'object' || part === null) return false;
-  const { onlyHttp1, plainHello, subject } = part as Record<string, unknown>;
+  const { onlyHttp1, plainHello, subject, method, followRedirects } = part as Record<
+    string,
+    unknown
+  >;
   if (onlyHttp1 === true || plainHello === true) return true;
+  // A request's method, and not a header of that name.
+  if (typeof followRedirects === 'boolean' && QUERY_METHODS.some((one) => one === method))
+    return true;
   return (
     (subject === 'tls.keyExchange' && 'op' in part) || Object.values(part).some(hasSettingSince7)
   );

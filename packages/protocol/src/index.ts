@@ -59,6 +59,7 @@ export * from './votes/describe-failure.ts';
 export { isObject, mapValues, pickBy } from './values/objects.ts';
 export * from './messages/one-off.ts';
 export * from './messages/partly-up.ts';
+export { HTTP_METHODS } from './http-methods.ts';
 export * from './messages/latency.ts';
 export * from './messages/self-tests.ts';
 export * from './values/percent.ts';

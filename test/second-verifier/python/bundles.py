@@ -39,6 +39,9 @@ def has_setting_of_7(part: object) -> bool:
         return False
     if part.get("onlyHttp1") is True or part.get("plainHello") is True:
         return True
+    is_request = isinstance(part.get("followRedirects"), bool)
+    if is_request and part.get("method") in ("PROPFIND", "REPORT", "SEARCH", "QUERY"):
+        return True
     is_asserted = part.get("subject") == "tls.keyExchange" and "op" in part
     return is_asserted or has_setting_of_7(list(part.values()))
 

@@ -157,7 +157,7 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, messages: rea
       'a method in lower case',
       `${SHOP}    http: {method: get}\n`,
       [
-        'm.yaml:5:20 monitors[0].http.method: must be one of GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS, not "get"',
+        'm.yaml:5:20 monitors[0].http.method: must be one of GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS, PROPFIND, REPORT, SEARCH, QUERY, not "get"',
       ],
     ],
     [

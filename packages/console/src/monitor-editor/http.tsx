@@ -1,4 +1,5 @@
 /** An HTTP request's method, headers and authentication. Stored secrets are never shown. */
+import { HTTP_METHODS } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { fieldText, withFields, type Fields } from '../model/fields.ts';
 import {
@@ -14,9 +15,7 @@ import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { Fold, type WrittenProps } from '../parts/written-fields.tsx';
 import { Pairs } from '../parts/entries.tsx';
 
-export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'].map(
-  (method) => [method, method] as const,
-);
+export const METHODS = HTTP_METHODS.map((method) => [method, method] as const);
 
 /** `block` is the field that holds the request. */
 export function HttpOptions({ of, block }: { readonly of: WrittenProps; readonly block: string }) {

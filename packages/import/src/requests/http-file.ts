@@ -10,7 +10,7 @@ import { asIfSet, EnvironmentNames, Variables } from './variables.ts';
 /** `{{login.response.body.$.token}}`: a value from the named request's response. */
 const ANSWER = /\{\{\s*([\w-]+)\.response\.(body|headers)\.([^{}]*[^{}\s])\s*\}\}/g;
 const REQUEST =
-  /^(?:(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)\s+)?(\S.*?)(?:(?<!\s)\s+HTTP\/[\d.]+)?$/is;
+  /^(?:(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|PROPFIND|REPORT|SEARCH|QUERY)\s+)?(\S.*?)(?:(?<!\s)\s+HTTP\/[\d.]+)?$/is;
 const VARIABLE = /^@([\w.-]+)\s*=\s*(.*)$/s;
 const HINT = 'a request begins with a line such as GET https://shop.example/';
 

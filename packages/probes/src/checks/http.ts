@@ -96,6 +96,7 @@ async function sendHop(
     if (!isLast) return null;
     recordShape(run, head);
     if (head.status === 403) noteLateCertificate(run, check);
+    if (head.status === 421) noteServerName(run, redirects.request);
     return collectorFor(run, check, head);
   });
   if (content !== null) await recordContent(run, content, check.http.captureBody);
@@ -107,6 +108,14 @@ function noteLateCertificate(run: Run, { http }: HttpCheck): void {
   if (http.tls.client === null || run.answer.tlsVersion !== 'TLSv1.3') return;
   run.remark ??=
     "if only this path asks for the client certificate, write `maxVersion: '1.2'` under `tls`";
+}
+
+/** A server may refuse a request for another host than the handshake named (RFC 9110 section 15.5.20). */
+function noteServerName(run: Run, { headers, destination }: Hop): void {
+  const site = URL.parse(`https://${headers.get('host') ?? ''}`)?.hostname;
+  if (site === undefined || run.answer.tlsVersion === null || destination.serverName === site)
+    return;
+  run.remark ??= `the handshake did not name the host of the \`Host\` header: write \`serverName: ${site}\` under \`tls\``;
 }
 
 /** Null for a stream of events, unless an assertion needs its content. */

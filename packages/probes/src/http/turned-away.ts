@@ -14,6 +14,13 @@ const CHALLENGES = [
     id: 'x-amz-cf-id',
   },
   { service: 'SiteGround', header: 'sg-captcha', value: /\bchallenge\b/i, id: null },
+  // Its operator may rename the cookie's prefix. The value is the challenge's id, and stays out of the reason.
+  {
+    service: 'Anubis',
+    header: 'set-cookie',
+    value: /\bcookie-verification(?=(?:-[\da-f]{8})?=[\da-f-]{16})/,
+    id: null,
+  },
 ] as const;
 
 type Head = Pick<Answer, 'headers' | 'status'>;

@@ -35,6 +35,17 @@ describe('a challenge', () => {
     },
   );
 
+  it.each([
+    ['techaro.lol-anubis-cookie-verification=01a0ec5a-1fb9-70e5-9704-13b5dbc3ba85', 'blocked'],
+    ['shop-cookie-verification-0a1b2c3d=01a0ec5a-1fb9-70e5-9704-13b5dbc3ba85', 'blocked'],
+    ['techaro.lol-anubis-cookie-verification=; Max-Age=0', 'up'],
+  ])('of Anubis is known by its cookie: %s is %s', async (cookie, word) => {
+    const { url } = await challenging(200, { 'set-cookie': cookie });
+    const attempt = await probeAt({ url });
+    expect(wordFor(attempt)).toBe(word);
+    expect(JSON.stringify(attempt)).not.toContain('01a0ec5a');
+  });
+
   it('is not followed if it redirects', async () => {
     const { url } = await challenging(302, { 'cf-mitigated': 'challenge', location: '/open' });
     expect(wordFor(await probeAt({ url }))).toBe('blocked');

@@ -7,8 +7,9 @@ import { HttpProxy, HttpProxyInput } from './proxy.ts';
 import { SecretQuery, SecretQueryInput } from './query.ts';
 import { OAuth2, OAuth2Input } from './oauth2.ts';
 import { OfFormat5, Since5 } from '../evidence-formats.ts';
+import { HTTP_METHODS } from '../http-methods.ts';
 
-const Method = Type.Enum(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']);
+const Method = Type.Enum([...HTTP_METHODS]);
 /** `auto` offers both and takes what the server prefers; over plain HTTP it is 1.1. */
 const Version = Type.Enum(['1.1', '2', 'auto']);
 export type HttpVersion = Static<typeof Version>;

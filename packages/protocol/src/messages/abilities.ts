@@ -57,7 +57,7 @@ const ASKED_FOR_BY_PREVIOUS = [
   'direct-short-jobs',
 ];
 
-/** The settings `onlyHttp1` and `plainHello`, and the subject `tls.keyExchange`. */
+/** The settings `onlyHttp1` and `plainHello`, the subject `tls.keyExchange`, and methods such as PROPFIND. */
 const BROWSER_CLIENT = 'browser-client';
 
 /** Add what an agent of the previous release cannot do. */

@@ -1,6 +1,7 @@
 /** Jobs that an agent repeats while it hears from no coordinator. */
 import Type, { type Static } from 'typebox';
 import { checkKindOf, takesExtraChecks, type CheckDefinition } from '../check-definitions/check.ts';
+import { SAFE_METHODS } from '../http-methods.ts';
 import { messageParserOf } from '../parsing/parse.ts';
 import { Slug, Strict } from '../schema.ts';
 import { Job } from './job.ts';
@@ -50,8 +51,6 @@ export const RepeatReport = Type.Object({
 export type RepeatReport = Static<typeof RepeatReport>;
 
 /** RFC 9110 section 9.2.1. */
-const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
-
 /** Nobody can pause a check on an agent that is cut off, so it must change nothing at its target. */
 export function mayRepeat(definition: CheckDefinition): boolean {
   const kind = checkKindOf(definition);

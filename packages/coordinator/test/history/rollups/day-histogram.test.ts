@@ -39,3 +39,14 @@ test('a day from before the upgrade is read from its arrays', async () => {
   await database.query('update rollup_day set histogram = null');
   expect(await read()).toMatchObject([histogram]);
 });
+
+test('the previous release, which unites all columns of the tables, finds the histogram', async () => {
+  await store({ buckets: [5], counts: [2] });
+  const { rows } = await database.query(
+    `select encode(histogram, 'hex') as histogram from (
+       select *, null::bytea as histogram from rollup_minute
+       union all select *, null::bytea from rollup_hour
+       union all select * from rollup_day) as region`,
+  );
+  expect(rows).toEqual([{ histogram: '000502' }]);
+});
