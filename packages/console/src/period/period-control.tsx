@@ -12,8 +12,10 @@ import {
 } from '../model/period.ts';
 import { serverNow } from '../model/server-time.ts';
 import { Icon } from '../parts/icon.tsx';
-import { DatesDialog } from './dates-dialog.tsx';
+import { lazyPart } from '../parts/lazy.tsx';
 import { setPeriod } from './use-period.ts';
+
+const DatesDialog = lazyPart(async () => (await import('./dates-dialog.tsx')).DatesDialog, null);
 
 interface ControlProps {
   /** From `usePeriod`. */
