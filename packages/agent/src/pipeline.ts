@@ -359,6 +359,7 @@ function assembleProbing(
     vitals,
     resolverWatch: controls.resolver,
     helloWatch: controls.hellos,
+    isWayOpen: (...failed) => controls.isWayOpen(...failed),
     startMeter: loopDelay.startMeter,
     reporter,
     tracing,

@@ -1,5 +1,17 @@
 export { PHASE_NAMES, changesSince, type Seen } from './changes/changes.ts';
 export { causeOf } from './cause/cause.ts';
+export {
+  describeAddresses,
+  describeWorking,
+  findCulprit,
+  hasFailed,
+  nameAddresses,
+  tallySightings,
+  type Culprit,
+  type FailingAddresses,
+  type Sighting,
+  type Tally,
+} from './cause/culprit.ts';
 export type { Neighbour, PlannedWork, RegionFinding, Scene, Witness } from './cause/scene.ts';
 export { detectFlapping, settleFlapping, type FlapRule, type FlapState } from './flapping.ts';
 export { isWorse, SEVERITIES, severityOf, type Severity } from './severity.ts';

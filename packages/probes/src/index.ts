@@ -1,4 +1,5 @@
 export type {
+  AddressTurns,
   Attempt,
   DelayMeter,
   HelloWatch,
@@ -16,6 +17,9 @@ export {
   type BrowserSettings,
 } from './browser/find.ts';
 export { Browsers } from './browser/pool.ts';
+export { BoundedCache } from './cache.ts';
+export { AddressBook } from './each-address/address-book.ts';
+export { choosesAddress } from './each-address/in-turn.ts';
 export { createGuard, type Guard } from './guard.ts';
 export { compareHellos } from './http/compare-hellos.ts';
 export { tryProxy } from './http/try-proxy.ts';

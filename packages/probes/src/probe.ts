@@ -18,6 +18,7 @@ import type {
   Warning,
 } from '@trustmonitor/protocol';
 import type { Browsers } from './browser/pool.ts';
+import type { AddressBook } from './each-address/address-book.ts';
 import type { Guard } from './guard.ts';
 import type { PluginHost } from './plugins/host.ts';
 
@@ -46,6 +47,10 @@ export interface ProbeContext extends Judged {
   readonly helloWatch?: HelloWatch;
   /** Set if addresses are checked separately. */
   readonly pins?: Pins;
+  /** Without it, every check prefers the first address in the DNS answer. */
+  readonly turns?: AddressTurns | undefined;
+  /** Set while a check runs with `turns`. */
+  readonly choice?: AddressChoice;
   /** W3C trace context, sent if the check enables it. */
   readonly traceparent?: string;
   /** Sent to targets, whose owners can identify the region by it. */
@@ -82,6 +87,27 @@ export interface Pins {
   /** Call before each request, since a redirect may lead to a host without a pin. Throws as a lookup does. */
   choose(host: string): Promise<void>;
 }
+
+/** What a check needs to take the addresses of a name in turn. */
+export interface AddressTurns {
+  /** The same for all checks of a monitor. */
+  readonly book: AddressBook;
+  /** No verdict waits for the check, so it may be the trial of another address. */
+  readonly isRoutine: boolean;
+  /** A 503 may be the answer to our own requests. */
+  readonly isCrowded: boolean;
+  /** Whether others answer this agent in the family of an address that has not. Never rejects. */
+  isWayOpen(address: string, failure: Failure, beganAt: number): Promise<boolean>;
+}
+
+/** Chooses among the addresses of a host, and follows which of them an attempt uses. */
+export interface AddressChoice {
+  order(host: string, addresses: readonly string[]): readonly string[];
+  tries(address: string): void;
+}
+
+/** Applies the retry policy. The last attempt is final. */
+export type RunOne = (check: CheckDefinition, context: ProbeContext) => Promise<Attempt[]>;
 
 export interface ResolverSettings {
   /** Name servers, `address` or `address:port`. Default: the system's. */

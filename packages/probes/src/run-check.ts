@@ -8,6 +8,7 @@ import {
   type Failure,
   type FailureClassV1,
 } from '@trustmonitor/protocol';
+import { checkInTurn, choosesAddress } from './each-address/in-turn.ts';
 import { checkEachAddress } from './each-address/survey.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { probeOf } from './registry.ts';
@@ -35,10 +36,14 @@ export function runCheck(
   context: ProbeContext,
   random: Random = Math.random,
 ): Promise<Attempt[]> {
-  if (check.addresses !== 'all') return runPolicy(check, context, random);
   const runOne = (one: CheckDefinition, scoped: ProbeContext): Promise<Attempt[]> =>
     runPolicy(one, scoped, random);
-  return checkEachAddress(check, context, runOne).then((combined) => [combined]);
+  if (check.addresses === 'all')
+    return checkEachAddress(check, context, runOne).then((combined) => [combined]);
+  const { turns } = context;
+  return turns !== undefined && choosesAddress(check)
+    ? checkInTurn(check, context, turns, runOne)
+    : runOne(check, context);
 }
 
 async function runPolicy(

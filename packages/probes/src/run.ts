@@ -204,6 +204,7 @@ export class Run {
   /** Records the address being tried. */
   tries(address: string): void {
     this.lap();
+    this.context.choice?.tries(address);
     this.seen.address = address;
     this.seen.family = isIP(address) === 6 ? 6 : 4;
   }

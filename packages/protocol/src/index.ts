@@ -315,7 +315,12 @@ export { replaceTimes, replaceTimesOfCause } from './values/times-in-text.ts';
 export { isSupportedNats, isVersionAtLeast } from './values/versions.ts';
 export { CompositeLogResource } from './api/composite-log.ts';
 export { AwaitedJoinsInput, AwaitedJoinsResource, type AwaitedJoin } from './api/vouching.ts';
-export { describeHttpAnswer, describeHttpError, describeHttpStatus } from './api/http-status.ts';
+export {
+  describeHttpAnswer,
+  describeHttpError,
+  describeHttpStatus,
+  describeStepFailure,
+} from './api/http-status.ts';
 export { SharingResource } from './api/sharing.ts';
 export { parseValueSource, type ValueSource } from './assertions/value-source.ts';
 export { CSV_MEDIA_TYPE, formatCsv, formatCsvTable, type CsvColumns } from './api/csv.ts';

@@ -3,7 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import {
   hasUsedTimeout,
+  AddressBook,
+  BoundedCache,
   withValuesInVote,
+  type AddressTurns,
   type Attempt,
   type Browsers,
   type DelayMeter,
@@ -44,6 +47,7 @@ export interface RunnerOptions {
   readonly vitals: Vitals;
   readonly resolverWatch?: ResolverWatch;
   readonly helloWatch?: HelloWatch;
+  readonly isWayOpen: AddressTurns['isWayOpen'];
   readonly startMeter: () => DelayMeter;
   readonly reporter: Reporter;
   readonly tracing: Pick<Tracing, 'record'>;
@@ -56,7 +60,7 @@ export function createRunner(options: RunnerOptions) {
   let stopping = stopController();
   const warmUp = new WarmUp();
   const nextSpanId = spanIds();
-  const ofAgent = contextOf(options);
+  const [ofAgent, findTurns] = [contextOf(options), addressTurns(options)];
 
   async function measure(
     job: AdmittedJob,
@@ -76,6 +80,7 @@ export function createRunner(options: RunnerOptions) {
       values: readJobValues(job),
       listsFields: job.listsFields,
       lenient: job.lenient,
+      turns: findTurns(job),
       forbidRetry: () => void (isRepeatable = false),
       ...ofAgent,
     });
@@ -116,8 +121,7 @@ export function createRunner(options: RunnerOptions) {
     /** A job's results in attempt order; empty if it was abandoned. */
     async run(job: AdmittedJob): Promise<readonly Result[]> {
       if (performance.now() >= job.deadlineAt) {
-        const fitness = vitals.overloaded('the job expired in the queue');
-        return [abstention(job, fitness, reporter)];
+        return [abstention(job, vitals.overloaded('the job expired in the queue'), reporter)];
       }
       return probe(job, stopping.signal);
     },
@@ -151,6 +155,18 @@ function contextOf({
     ...(browsers && { browsers }),
     ...(resolverWatch && { resolverWatch }),
     ...(helloWatch && { helloWatch }),
+  };
+}
+
+const MAX_ADDRESS_BOOKS = 100_000;
+
+/** An edit of the check begins a new book. */
+function addressTurns({ isWayOpen }: RunnerOptions) {
+  const books = new BoundedCache<AddressBook>(MAX_ADDRESS_BOOKS);
+  return (job: AdmittedJob): AddressTurns | undefined => {
+    if (isOneOff(job)) return undefined;
+    const book = books.get(`${job.monitor} ${job.check.digest}`, () => new AddressBook());
+    return { book, isRoutine: job.routine === true, isCrowded: job.crowded === true, isWayOpen };
   };
 }
 

@@ -5,6 +5,7 @@ import { blameExpiredCertificate, blameNewCertificate } from './rules/certificat
 import { blameBehindGateway, quoteAnswer } from './rules/gateway.ts';
 import { blameNamedPart } from './rules/named-part.ts';
 import { blameNames, blameNewAddress } from './rules/names.ts';
+import { blameAddress } from './rules/one-address.ts';
 import { blameRegionalFault } from './rules/one-region.ts';
 import { blameDependency, blameServer } from './rules/others.ts';
 import { blamePathEnd, blameRoute } from './rules/path.ts';
@@ -14,6 +15,7 @@ import { clockOf, type Scene } from './scene.ts';
 
 /** The first match wins, so more specific rules come first. */
 const RULES: readonly Rule[] = [
+  blameAddress,
   blameExpiredCertificate,
   blameNames,
   blameNewAddress,

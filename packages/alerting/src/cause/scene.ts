@@ -1,5 +1,6 @@
 /** The input of cause analysis: the regions' results and findings, and related events. */
 import type { Finding, Observation } from '@trustmonitor/protocol';
+import type { FailingAddresses } from './culprit.ts';
 
 /** A region in a round that failed. */
 export interface Witness {
@@ -47,6 +48,8 @@ export interface Scene {
   readonly failedAtMs: number;
   /** Each region once. */
   readonly witnesses: readonly Witness[];
+  /** Present if addresses separate the failures from the successes. */
+  readonly addresses?: FailingAddresses | undefined;
   readonly findings: readonly RegionFinding[];
   readonly neighbours: readonly Neighbour[];
   readonly deployments: readonly DeployedBefore[];

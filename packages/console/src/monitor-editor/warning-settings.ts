@@ -10,6 +10,7 @@ export const WARNING_LABELS: Readonly<Record<WarningName, readonly [string, stri
   slow: ['Slow responses', 'lasting'],
   intermittent: ['Intermittent failures', ''],
   region: ['One region failing', 'lasting'],
+  address: ['One address failing', 'lasting'],
   unconfirmed: ['Unconfirmed failures', 'lasting'],
   moved: ['Redirects elsewhere', 'lasting'],
   warn: ['“Warn unless” lines', 'lasting'],

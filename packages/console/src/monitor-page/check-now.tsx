@@ -75,6 +75,12 @@ export function CheckNowOutcome({ checking: { isRunning, outcome, error } }: Pro
         <p>
           Your check at <Moment at={outcome.closedAt} show="clock" />{' '}
           {describeVotes(outcome, hasRegions)}.
+          {outcome.culprit !== undefined && (
+            <>
+              {' '}
+              <bdi>{outcome.culprit}</bdi>.
+            </>
+          )}
         </p>
       )}
     </div>

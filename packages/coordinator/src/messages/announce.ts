@@ -1,5 +1,5 @@
 /** Builds the notification for a step of an incident. */
-import type { Closing } from '@trustmonitor/alerting';
+import { describeAddresses, type Closing } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
   isStrictAbout,
@@ -19,6 +19,7 @@ import { pagesOf, type LinkSettings } from './links.ts';
 import { describeUnobserved, nameRegions } from './regions.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import { secondOpinionOf } from './second-opinion.ts';
+import { findFailingAddresses, findOnlyTried, tallyResults } from './sightings.ts';
 import { readSigns } from './signs.ts';
 import { quoteServer } from './server-says.ts';
 import type { IncidentSummary, StoredIncident } from '../platform/store/incidents.ts';
@@ -49,6 +50,11 @@ export function summarise(
   const isRegional =
     effect.verdict === 'partial' && regionsDown.length < (last?.members.length ?? 0);
   const passed = good.filter(({ region }) => !isRegional || regionsDown.includes(region));
+  const votes =
+    effect.step === 'resolve' ? [] : effect.rounds.flatMap(({ id }) => votesIn(results, id));
+  const tallies = tallyResults(undefined, votes, scheduled.definition.check);
+  const [addresses, tried] = [findFailingAddresses(tallies), findOnlyTried(tallies)];
+  const reason = reasonOf(results, last?.id) + (tried === undefined ? '' : ` at ${tried}`);
   return {
     ...(passed.length > 0 && {
       passedAtMs: Math.max(...passed.map(({ round }) => uuid7Time(round))),
@@ -58,7 +64,8 @@ export function summarise(
     regionsDown,
     ...(effect.step === 'resolve' && unobserved.length > 0 && { unobserved }),
     regions: (last?.members ?? []).map(({ region }) => region),
-    reason: reasonOf(results, last?.id),
+    reason: addresses ? describeAddresses(addresses) : reason,
+    ...(addresses && { addresses }),
     insight: last === undefined ? NO_INSIGHT : insightOf({ ...last, regionsDown }, results, good),
     secondOpinion: secondOpinionOf(last),
     signs: readSigns(
@@ -145,7 +152,7 @@ function sentenceOf({ name }: Monitor, effect: IncidentEffect, summary: Incident
     return `${name} is up again, confirmed from ${up} of ${total} regions`;
   }
   if (effect.isNewReason) return `${name} is still ${effect.verdict}, now for another reason`;
-  if (total === 1) return `${name} is ${state}: ${summary.reason}`;
+  if (total === 1 || summary.addresses) return `${name} is ${state}: ${summary.reason}`;
   return describeAgreement(name, effect.verdict, summary);
 }
 

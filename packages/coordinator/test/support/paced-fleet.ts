@@ -25,6 +25,8 @@ interface Options {
   /** How many redirects a check follows. */
   readonly redirects?: (atMs: number) => number;
   readonly addressOf?: (monitor: string) => string;
+  /** Each name has this address too. It answers every 503, and its twin all else. */
+  readonly badAddress?: string;
   readonly ceiling?: number;
   readonly isUnpaced?: boolean;
   /** Another coordinator has half of the monitors, and is asked for silence. */
@@ -213,10 +215,11 @@ export class PacedFleet {
     const event = { type: 'vote', at: this.nowMs, round, ...cast } as const;
     const effects = decisions.apply(this.scheduler.get(monitor)!, event);
     const address = this.#options.addressOf?.(monitor) ?? '192.0.2.1';
+    const { badAddress = address } = this.#options;
     const response = {
       status,
-      address,
-      addresses: [address],
+      address: status === 503 ? badAddress : address,
+      addresses: [...new Set([address, badAddress])],
       redirects: Array.from({ length: redirects }),
     };
     const failure = turnedAway ? { class: 'rate_limited' } : null;

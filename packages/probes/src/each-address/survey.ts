@@ -14,7 +14,7 @@ import { ipFamilyOf } from '../net/connect.ts';
 import { hostAndPort } from '../net/host-name.ts';
 import type { Candidates } from '../net/race.ts';
 import { resolveTarget } from '../net/resolve.ts';
-import type { Attempt, Pins, ProbeContext } from '../probe.ts';
+import type { Attempt, Pins, ProbeContext, RunOne } from '../probe.ts';
 import { MAX_WARNINGS, Run } from '../run.ts';
 import { addPhases, boundsOf, timesWithin } from '../timing.ts';
 import { combine, type Part } from './combine.ts';
@@ -26,8 +26,6 @@ const BRIEF_WAIT_MS = 500;
 /** A proxy may know names for which the agent's queries get no answer. */
 const PROXIED_LOOKUP_MS = 1_000;
 
-/** Applies the retry policy. Its last attempt is the result of a branch. */
-type RunOne = (check: CheckDefinition, context: ProbeContext) => Promise<Attempt[]>;
 type Pinned = ReadonlyMap<string, string>;
 
 export function checkEachAddress(

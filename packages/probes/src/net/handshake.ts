@@ -10,6 +10,7 @@ import { ProbeFailure, toProbeFailure } from '../failure.ts';
 import type { TlsServer } from '../probe.ts';
 import { Run } from '../run.ts';
 import { stalledMs } from '../stalls.ts';
+import { findUnsupportedKey } from './browser-keys.ts';
 import { findUnoffered, type Hello } from './hellos.ts';
 import { isHandshakeAlert, isLegacyRefusal } from './tls-failure.ts';
 import type { TlsProfile } from './tls-profile.ts';
@@ -74,6 +75,9 @@ function noteDifference(
 ): void {
   const unoffered = hello === 'browser' ? findUnoffered(socket) : null;
   if (unoffered !== null && allowsWeak) return;
+  // In TLS 1.2, the hello must list the curve of the certificate's key. That has a warning of its own.
+  const leaf = socket.getPeerX509Certificate();
+  if (leaf !== undefined && findUnsupportedKey(leaf) !== undefined) return;
   const detail =
     unoffered === null
       ? 'a small TLS hello works, but not one with a post-quantum key share, as browsers send it: ' +

@@ -20,7 +20,8 @@ export async function resolveTarget(
 ): Promise<Candidates<string>> {
   const startedAt = performance.now();
   const name = canonicalHost(host);
-  const pinned = run.context.pins?.find(host);
+  const { context } = run;
+  const pinned = context.pins?.find(host);
   let answers: Answers;
   try {
     if (pinned !== undefined) answers = { addresses: [pinned], later: null };
@@ -33,7 +34,8 @@ export async function resolveTarget(
   run.seen.addresses = [];
   const known = permitted(run, name, ofFamily(addresses, family, name));
   if (known.length > 0) {
-    return { known, later: later?.then((more) => permitted(run, name, more)) ?? null };
+    const ordered = context.choice?.order(name, known) ?? known;
+    return { known: ordered, later: later?.then((more) => permitted(run, name, more)) ?? null };
   }
   const waitedAt = performance.now();
   const late =

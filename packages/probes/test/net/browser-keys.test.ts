@@ -25,7 +25,6 @@ it.each([
       url: `https://127.0.0.1:${port}/`,
       http: { tls: { ca: issuer.certificate } },
     });
-    const ofKey = warnings.filter(({ code }) => code === 'cert_key_unsupported');
-    expect([outcome, ofKey.map(({ detail }) => detail)]).toEqual(['up', details]);
+    expect([outcome, warnings.map(({ detail }) => detail)]).toEqual(['up', details]);
   }
 });

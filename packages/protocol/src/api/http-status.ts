@@ -1,5 +1,6 @@
 /** An HTTP status in the words that the team and its customers both read. */
-import type { Result } from '../messages/result.ts';
+import type { Result, Step } from '../messages/result.ts';
+import { describeFailure } from '../votes/describe-failure.ts';
 
 /** The phrases of `node:http`, which a browser lacks. */
 const PHRASES: Readonly<Record<number, string>> = {
@@ -86,4 +87,13 @@ export function describeHttpAnswer(result: Result): string | null {
 export function describeHttpError(result: Result): string | null {
   const failed = result.failure?.class;
   return failed === 'server_error' || failed === 'client_error' ? describeHttpAnswer(result) : null;
+}
+
+/** For what failed at one address: its error status, or else the failure. */
+export function describeStepFailure(
+  failure: NonNullable<Step['failure']>,
+  status: number | null,
+): string {
+  const isStatus = failure.class === 'server_error' || failure.class === 'client_error';
+  return isStatus && status !== null ? describeHttpStatus(status) : describeFailure(failure);
 }

@@ -15,6 +15,8 @@ export const RoundResource = Strict({
   openedAt: Timestamp,
   closedAt: Timestamp,
   verdict: Verdict,
+  /** If its failures are at some addresses only: which fail and why, and which work. */
+  culprit: Type.Optional(Type.String()),
   /** k: voting groups that had to agree. */
   required: Type.Integer({ minimum: 1 }),
   members: Type.Array(Member),

@@ -29,6 +29,7 @@ export const WARNING_LIMITS_MS = {
   server: 60_000,
   setup: null,
   values: 300_000,
+  address: 60_000,
 } as const;
 const LONGEST_LIMIT_MS = 365 * DAY_MS;
 

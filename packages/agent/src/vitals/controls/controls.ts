@@ -14,6 +14,7 @@ import type { Attempt, Guard } from '@trustmonitor/probes';
 import {
   lastOriginOf,
   type CheckDefinition,
+  type Failure,
   type Secrets,
   type SelfTest,
   type SelfTestResult,
@@ -217,6 +218,16 @@ export class Controls {
     if (step.outcome !== 'down' || step.status !== null) return null;
     const symptom = failure ? findSymptom(failure) : 'silent';
     return toFault(getFamily(address), await way.judge({ beganAt, addresses: [address], symptom }));
+  }
+
+  /** For the trial of an address that no verdict depends on, so it is blamed only if its family is known to work. */
+  async isWayOpen(address: string, failure: Failure, beganAt: number): Promise<boolean> {
+    if (isLocalAddress(address)) return true;
+    const way = this.#ways[getFamily(address)];
+    const symptom = findSymptom(failure);
+    const { state } = await way.judge({ beganAt, addresses: [address], symptom });
+    if (state === 'untested') way.explore();
+    return state === 'ok';
   }
 
   /** For each keepalive. Starts the retests that are due, whose results a later one reports. */

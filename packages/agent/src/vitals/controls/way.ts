@@ -38,6 +38,7 @@ type WayMiss = Unanswered & ({ readonly address: string } | { readonly canary: s
 
 /** A timeout leaves its vote less than a second, so the canaries cannot wait until silent servers have timed out. */
 const CANARIES_AFTER_MS = 300;
+const EXPLORE_EVERY_MS = 3_600_000;
 
 export class Way {
   readonly control = new Control<WayMiss>(() => this.#ask());
@@ -45,6 +46,7 @@ export class Way {
   readonly #servers: Witnesses<number>;
   /** Canaries that have never answered, and were silent when nobody knew whether the way worked. */
   readonly #undecided = new Set<CanaryTarget>();
+  #exploredAt = -Infinity;
 
   constructor(options: WayOptions) {
     this.#options = options;
@@ -81,6 +83,14 @@ export class Way {
   /** Null if one of them answers. */
   async testCanaries(): Promise<readonly Unanswered[] | null> {
     return this.control.test(performance.now(), () => this.#askCanaries());
+  }
+
+  /** Asks the canaries in the background whether a way works that no check has shown to. */
+  explore(): void {
+    const now = performance.now();
+    if (this.#options.memory.hasWorked || now - this.#exploredAt < EXPLORE_EVERY_MS) return;
+    this.#exploredAt = now;
+    void this.testCanaries();
   }
 
   #noteWorks(): void {

@@ -1,4 +1,5 @@
 /** Whether an agent blames a target or its own line. */
+import { setImmediate } from 'node:timers/promises';
 import { SELF_CHECK_HOST, type Step } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { failed, startControls, up } from './kit.ts';
@@ -186,4 +187,15 @@ test('an office that is cut off blames a silent target only while another machin
   agent.fails = () => null;
   await agent.blames(up(PRINTER));
   expect(await agent.blames(silent)).toBe('target');
+});
+
+test.each([true, false])('a trial of IPv6 counts once IPv6 is known to work: %s', async (works) => {
+  const agent = await startControls();
+  await agent.hears(SHOP);
+  agent.fails = (address) => (works || !address.includes(':') ? null : 'silent');
+  const isOpen = () => agent.controls.isWayOpen(SHOP6, SILENT.failure!, performance.now());
+  expect(await isOpen()).toBe(false);
+  await setImmediate();
+  expect([await isOpen(), agent.listFaults()]).toEqual([works, []]);
+  if (!works) expect(agent.asked).toHaveLength(2);
 });

@@ -35,7 +35,12 @@ export function checkNowCommand(context: Context): Command {
       if (options.json === true) terminal.json(round);
       else {
         const votes = round.votes.map(({ region, vote }) => ({ name: region, text: vote }));
-        terminal.facts([{ name: 'This check', ...verdictCell(round.verdict) }, ...votes]);
+        const reason = round.culprit === undefined ? [] : [{ name: 'Reason', text: round.culprit }];
+        terminal.facts([
+          { name: 'This check', ...verdictCell(round.verdict) },
+          ...reason,
+          ...votes,
+        ]);
       }
     });
 }

@@ -10,10 +10,12 @@ import {
   MONITOR_KIND,
   MonitorInput,
   targetOf,
+  WarningResource,
   writtenInFull,
   type MonitorResource,
   type RoundResource,
 } from '@trustmonitor/protocol';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import type { Command } from 'commander';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, collect } from '../../platform/input/options.ts';
@@ -121,7 +123,10 @@ async function showMonitor(monitor: MonitorResource, call: Call): Promise<void> 
   const { api, options, terminal } = call;
   const [lastRound = null] = await api.rounds(monitor.id, { limit: 1 });
   if (options.json === true) terminal.json({ ...monitor, lastRound });
-  else printMonitor(monitor, await readUptime(api, monitor.id), lastRound, call);
+  else {
+    const more = await Promise.all([readUptime(api, monitor.id), readWarnings(api, monitor.id)]);
+    printMonitor(monitor, more.flat(), lastRound, call);
+  }
   const shown = lastRound?.members.map(({ region }) => region) ?? [];
   if (options.json === true) return;
   await mentionSharedMachines(api, terminal, shown);
@@ -132,25 +137,37 @@ async function showMonitor(monitor: MonitorResource, call: Call): Promise<void> 
   );
 }
 
+/** Empty for a token that may not read them. */
+async function readWarnings(api: ApiClient, monitor: string): Promise<Fact[]> {
+  const query = { monitor, state: 'open' } as const;
+  const open = await api.list('/v1/warnings', WarningResource, query).catch(() => []);
+  return open.map(({ summary, reason }) => ({
+    name: 'Warning',
+    text: `${summary}: ${reason}`,
+    colour: 'yellow',
+  }));
+}
+
 function printMonitor(
   monitor: MonitorResource,
-  uptime: readonly Fact[],
+  more: readonly Fact[],
   lastRound: RoundResource | null,
   { terminal }: Context,
 ): void {
   const { id, name, check, policy, intervalMs, openIncident, lastRoundAt, pingUrl } = monitor;
+  const reason = monitor.unknownReason ?? lastRound?.culprit;
   const facts: Fact[] = [
     { name: 'Monitor', text: `${name} (${id})` },
     { name: 'Target', text: targetOf(check) },
     ...(pingUrl === null ? [] : [{ name: 'Ping URL', text: pingUrl }]),
     { name: 'Verdict', ...stateCell(monitor) },
-    ...(monitor.unknownReason ? [{ name: 'Reason', text: monitor.unknownReason }] : []),
+    ...(reason ? [{ name: 'Reason', text: reason }] : []),
     ...(monitor.unable ? [{ name: 'Not checked', text: monitor.unable }] : []),
     { name: 'Interval', text: formatDuration(intervalMs) },
     ...listSettings(monitor),
     { name: 'Quorum', text: policy.quorum },
     { name: 'Last check', text: ago(lastRoundAt, Date.now()) },
-    ...uptime,
+    ...more,
     ...(openIncident === null
       ? []
       : [{ name: 'Incident', text: openIncident, colour: 'red' as const }]),

@@ -61,7 +61,8 @@ function printRounds(rounds: readonly RoundResource[], { terminal }: Context): v
     })),
     {
       title: 'AGREEMENT',
-      cell: ({ votes, members }) =>
+      cell: ({ votes, members, culprit }) =>
+        culprit ??
         agreement(
           votes.map(({ vote }) => vote),
           members.length,

@@ -13,7 +13,7 @@ const MAX_REASON_CHARACTERS = 120;
 /** The worst first, each with its meaning, for a monitor that has no better reason. */
 const TROUBLES = [
   ['down', 'its last check failed'],
-  ['partial', 'its regions disagree'],
+  ['partial', 'it fails in part'],
   ['unknown', 'too few regions voted'],
   ['degraded', 'it is slow, or fails at times'],
 ] as const;
@@ -64,6 +64,17 @@ async function readDuration(api: ApiClient, { id, state, since }: Row): Promise<
   return `${isLonger ? 'over ' : ''}${lasted(first.openedAt, null, Date.now())}`;
 }
 
+/** Without an incident, only its latest round tells whether addresses fail, and not regions. */
+async function readReason(
+  api: ApiClient,
+  { id, state, reason }: Row,
+  { incidents }: Watched,
+): Promise<string> {
+  if (state !== 'partial' || incidents.some(({ monitor }) => monitor === id)) return reason;
+  const [last] = await api.rounds(id, { limit: 1 }).catch(() => []);
+  return last?.culprit ?? reason;
+}
+
 function summarise(monitors: readonly MonitorResource[], notUp: number): string {
   const count = (state: MonitorState) => monitors.filter((one) => stateOf(one) === state).length;
   const of = (some: number) =>
@@ -90,9 +101,11 @@ export async function printNotUp(
   terminal.print(terminal.paint('bold', summarise(watched.monitors, rows.length)));
   if (rows.length === 0) return;
   const shown = await Promise.all(
-    rows
-      .slice(0, MAX_ROWS)
-      .map(async (row) => ({ ...row, duration: await readDuration(api, row) })),
+    rows.slice(0, MAX_ROWS).map(async (row) => ({
+      ...row,
+      duration: await readDuration(api, row),
+      reason: await readReason(api, row, watched),
+    })),
   );
   const table = renderTable(
     shown,

@@ -128,13 +128,14 @@ export class CauseAnalyser extends BackgroundJob<Deps> {
     const monitor = await selectMonitor(database, incident?.monitor ?? '');
     if (incident === null || monitor === null) return false;
     const { definition } = monitor;
-    const { regions, explanation } = incident.summary;
+    const { regions, addresses, explanation } = incident.summary;
     const before = { monitor: definition.id, round: id };
     const good = await selectLastGood(database, [before], this.deps.journalIndex?.());
     const votes = (await selectResults(database, [id])).filter(({ counted }) => counted);
     const opened = {
       id,
       regions,
+      addresses,
       monitor: definition,
       good: good.get(definition.id) ?? [],
       votes: votes.map(({ result }) => result),

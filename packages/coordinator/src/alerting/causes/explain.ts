@@ -47,6 +47,7 @@ export interface Opened {
   readonly monitor: Monitor;
   /** All members of that round. */
   readonly regions: readonly string[];
+  readonly addresses?: Scene['addresses'];
   /** Its votes. */
   readonly votes: readonly Result[];
   /** What regions saw when the monitor was last up. */
@@ -116,6 +117,7 @@ function explainOne(
   const addresses = listAddresses(votes);
   const scene: Scene = {
     ...found,
+    addresses: opened.addresses,
     witnesses: regions.map((region) => witnessOf(region, opened)),
     neighbours: neighboursOf(monitor, opened.neighbours ?? [], around),
     maintenance: plannedFor(monitor, failedAtMs, around),

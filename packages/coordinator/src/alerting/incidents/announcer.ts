@@ -45,7 +45,8 @@ export class IncidentAnnouncer implements Announcer {
       const good = lastGood.get(monitor.id) ?? [];
       const summary = summarise(step, results, good);
       const votes = results.flatMap(({ result }) => (result.round === id ? [result] : []));
-      opened.push({ id, monitor, regions: summary.regions, votes, good });
+      const { regions, addresses } = summary;
+      opened.push({ id, monitor, regions, addresses, votes, good });
       return { ...step, summary };
     });
     if (opened.length === 0) return summarised;

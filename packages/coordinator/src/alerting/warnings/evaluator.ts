@@ -15,6 +15,7 @@ import type { AgentRoster } from '../../core/agents/roster.ts';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
+import { tallyResults } from '../../messages/sightings.ts';
 import { judgeRound, type Known, type Round } from './judge.ts';
 import type { WarningDetails, WarningKind } from './kind.ts';
 import type { EventReport } from './report-event.ts';
@@ -50,6 +51,7 @@ interface Followed extends Pick<ScheduledMonitor, 'definition' | 'checkDigest' |
   /** Both only while its regions have states. */
   failures?: readonly Result[] | undefined;
   last?: Round | undefined;
+  tallies?: Round['tallies'];
   /** Rounds that wait for the stored state; null once it is loaded. */
   waiting: Round[] | null;
   readonly kinds: Record<string, Known>;
@@ -122,12 +124,18 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
       (result) => result.round === round.id || (result.round < round.id && isValuesResult(result)),
     );
     followed.results = followed.results.filter((result) => result.round > round.id);
+    // An outage says nothing about one address.
+    followed.tallies =
+      scheduled.state.incident === null
+        ? tallyResults(followed.tallies, results, scheduled.definition.check)
+        : undefined;
     const seen = {
       monitor: scheduled.definition,
       state: scheduled.state,
       round,
       results,
       failures: followed.failures,
+      tallies: followed.tallies,
       addresses: this.#addresses,
     };
     followed.last = scheduled.state.regional === undefined ? undefined : seen;

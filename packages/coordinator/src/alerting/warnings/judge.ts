@@ -41,12 +41,12 @@ export function judgeRound(kind: WarningKind, seen: Round, known: Known): Known 
   const limitMs = findLimitMs(kind, seen.monitor);
   if (kind.judge === undefined || limitMs === null) return known;
   if (kind.appliesTo?.(seen.monitor) === false) return known;
-  const { monitor, state, round, results, failures, addresses } = seen;
+  const { monitor, state, round, results, failures, tallies, addresses } = seen;
   const { open = NONE, awaySinceMs, isAhead } = known;
   // To the kind, a problem that is only kept open is over.
   const shown = awaySinceMs === undefined ? open : NONE;
   const judged = kind.judge(
-    { monitor, state, round, results, failures, addresses, open: shown, isAhead, limitMs },
+    { monitor, state, round, results, failures, tallies, addresses, open: shown, isAhead, limitMs },
     known.memory,
   );
   const { memory, events = NONE } = judged;

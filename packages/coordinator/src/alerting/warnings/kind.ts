@@ -6,7 +6,7 @@ import {
   type WarningName,
 } from '@trustmonitor/protocol';
 import type { ClosedRound, MonitorState } from '@trustmonitor/quorum';
-import type { AlertFacts } from '@trustmonitor/alerting';
+import type { AlertFacts, Tally } from '@trustmonitor/alerting';
 
 /** What is wrong with a monitor, in the words of its warning. */
 export interface WarningDetails {
@@ -50,6 +50,8 @@ export interface SeenRound {
   readonly results: readonly Result[];
   /** While regions have states: the latest failing vote of each, also a late one. */
   readonly failures?: readonly Result[] | undefined;
+  /** While any address fails: what each region saw there last. */
+  readonly tallies?: readonly Tally[] | undefined;
   /** The round was judged before, and late votes have changed `state` since. */
   readonly isRepeated?: boolean | undefined;
   /** This kind's open problems, also from before a restart. */

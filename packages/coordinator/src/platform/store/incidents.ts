@@ -1,5 +1,5 @@
 /** Incidents. Their signed records are in `records.ts`. */
-import type { Sign } from '@trustmonitor/alerting';
+import type { FailingAddresses, Sign } from '@trustmonitor/alerting';
 import type {
   IncidentFinding,
   SecondOpinionResource,
@@ -48,6 +48,8 @@ export interface IncidentSummary {
   /** It ended without a recovery, because these regions, which saw it, stopped voting. */
   readonly unobserved?: readonly string[];
   readonly reason: string;
+  /** Present if the deciding rounds failed at some addresses, and passed at others. */
+  readonly addresses?: FailingAddresses;
   /** Absent from incidents that predate this field. */
   readonly insight?: Insight;
   readonly explanation?: Explanation;

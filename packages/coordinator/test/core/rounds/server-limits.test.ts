@@ -239,3 +239,14 @@ test('two coordinators keep silent for each other’s checks that come alone', (
   expect(fleets.flatMap(({ failures }) => failures)).toEqual([]);
   for (const fleet of fleets) expect(listVerdicts(fleet)).toEqual(new Set(['up']));
 });
+
+test.each([
+  ['the same address', undefined, true],
+  ['another address of the name', '192.0.2.2', false],
+])('a refusal that then passes at %s shows a limit: %#', (_, badAddress, isLimit) => {
+  const limited = limitRate(10, 5);
+  const fleet = new PacedFleet({ regions: ['eu'], reply: limited, redirects: () => 2, badAddress });
+  fleet.add(100);
+  fleet.run(MINUTE_MS);
+  expect([countRefused(fleet) > 0, readRate(fleet) !== undefined]).toEqual([true, isLimit]);
+});

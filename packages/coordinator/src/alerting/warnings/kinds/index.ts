@@ -1,6 +1,7 @@
 /** The kinds of warning. To add one, add a file to this folder and a line here. */
 import { takesPings } from '@trustmonitor/protocol';
 import type { WarningKind } from '../kind.ts';
+import { ADDRESS } from './address.ts';
 import { CERTIFICATE } from './certificate.ts';
 import { DNSSEC } from './dnssec.ts';
 import { INTERMITTENT } from './intermittent.ts';
@@ -36,4 +37,5 @@ export const WARNING_KINDS: readonly WarningKind[] = [
   SERVER,
   SETUP,
   VALUES,
+  ADDRESS,
 ];

@@ -1,7 +1,9 @@
 /** Many requests fail, although the monitor is not down. The engine runs the test, because it schedules the rounds. */
 import type { Result } from '@trustmonitor/protocol';
 import { reasonIn } from '../../../messages/reason.ts';
+import { findFailingAddresses } from '../../../messages/sightings.ts';
 import { warningKind, type SeenRound, type WarningDetails } from '../kind.ts';
+import { describeFailingAddresses, isLasting } from './address-words.ts';
 
 /** The requests since the first failure. */
 interface Requests {
@@ -47,8 +49,11 @@ function hasOutlasted({ failed, failedAtMs = 0 }: Requests, { round, open }: See
   return !isQuiet && (open.length > 0 || failed >= AFTERMATH.opensAtFailures);
 }
 
-function describe(requests: Requests, { monitor }: SeenRound): WarningDetails {
+function describe(requests: Requests, { monitor, tallies }: SeenRound): WarningDetails {
   const { all, failed, regions, lastReason } = requests;
+  const addresses = findFailingAddresses(tallies);
+  if (addresses !== undefined && isLasting(addresses))
+    return { ...describeFailingAddresses(monitor.name, addresses), regions };
   return {
     summary: `${monitor.name} fails intermittently`,
     reason:

@@ -2,7 +2,9 @@
 import { withoutRegions } from '@trustmonitor/protocol';
 import { hasNeverReached } from '@trustmonitor/quorum';
 import { nameRegions } from '../../../messages/regions.ts';
+import { findFailingAddresses } from '../../../messages/sightings.ts';
 import type { SeenRound, WarningDetails } from '../kind.ts';
+import { describeFailingAddresses } from './address-words.ts';
 import { describeFailures, failedVotes } from './failures.ts';
 
 /** One warning for all monitors that fail from the same regions. */
@@ -46,6 +48,9 @@ export function describePartial(
   );
   const regions = affected.length > 0 ? affected : failed.map(({ region }) => region);
   if (regions.length === 0) return undefined;
+  const addresses = isOutage ? undefined : findFailingAddresses(seen.tallies);
+  if (addresses !== undefined)
+    return { ...describeFailingAddresses(monitor.name, addresses), regions };
   const reason = describeSeen(seen, regions);
   if (affected.length === 0 && failed.every(({ outcome }) => outcome === 'up')) {
     return { summary: `${monitor.name} fails at some of its addresses`, reason, regions };

@@ -1,4 +1,5 @@
 /** Rounds and the raw votes in them. */
+import { describeAddresses } from '@trustmonitor/alerting';
 import {
   PageOf,
   PageQuery,
@@ -11,10 +12,12 @@ import {
   formatTimestamp,
   traceIdOf,
   uuid7Time,
+  type CheckDefinition,
+  type Result,
   type Warning,
 } from '@trustmonitor/protocol';
 import { firstKeptMs } from '../../../history/retention/drop-expired.ts';
-import { selectFirstMonitorAt } from '../../../platform/store/monitors.ts';
+import { selectFirstMonitorAt, selectMonitor } from '../../../platform/store/monitors.ts';
 import {
   selectResults,
   selectRound,
@@ -23,7 +26,9 @@ import {
   type StoredRound,
   type StoredWarnings,
 } from '../../../platform/store/rounds/index.ts';
+import { votesIn } from '../../../messages/incident-details.ts';
 import { fillTraceUrl } from '../../../messages/links.ts';
+import { findFailingAddresses, tallyResults } from '../../../messages/sightings.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../http/pagination.ts';
@@ -44,13 +49,18 @@ export function roundRoutes(app: Router, context: ApiContext): void {
     querystring: ListQuery,
     response: { 200: PageOf(RoundResource) },
     handler: async ({ params, query }) => {
-      await requireMonitor(database, params.id);
+      const { check } = (await requireMonitor(database, params.id)).definition;
       return paginate(query, BY_UUID, async (before, limit) => {
         const filter = { before, ...timeRangeOf(query) };
         const rows = await selectRoundPage(database, params.id, filter, limit);
         const ids = rows.map(({ id }) => id);
         const warnings = await selectWarnings(database, ids);
-        return rows.map((row) => showRound(row, warnings, settings.traceUrlTemplate));
+        const mixed = rows.filter((row) => mayHaveCulprit(row, warnings)).map(({ id }) => id);
+        const results = mixed.length === 0 ? [] : await selectResults(database, mixed);
+        return rows.map((row) => ({
+          ...showRound(row, warnings, settings.traceUrlTemplate),
+          ...showCulprit(votesIn(results, row.id), check),
+        }));
       });
     },
   });
@@ -66,8 +76,12 @@ export function roundRoutes(app: Router, context: ApiContext): void {
       if (round === null) throw await absence(params.id, context);
       const results = await selectResults(database, [round.id]);
       const warnings = await selectWarnings(database, [round.id]);
+      const monitor = mayHaveCulprit(round, warnings)
+        ? await selectMonitor(database, round.monitor)
+        : null;
       return {
         ...showRound(round, warnings, settings.traceUrlTemplate),
+        ...(monitor && showCulprit(votesIn(results, round.id), monitor.definition.check)),
         results: results.map(({ result, counted, batch, index, receivedAtMs }) => ({
           result,
           counted,
@@ -96,6 +110,24 @@ async function absence(
   return new TrustMonitorError('gone', `round ${id} has expired, like all rounds of ${day}`, {
     hint: `Rounds are kept for ${rawDays} days (TM_RETENTION_RAW_DAYS), or permanently as evidence of an incident.`,
   });
+}
+
+/** Whether the round has seen both a failure and a success. */
+function mayHaveCulprit(
+  { id, verdict, votes }: StoredRound,
+  all: readonly StoredWarnings[],
+): boolean {
+  if (verdict === 'down') return votes.some(({ vote }) => vote === 'up');
+  const warnings = all.flatMap((one) => (one.round === id ? one.warnings : []));
+  return verdict === 'partial' || warnings.some(({ code }) => code === 'address_failed');
+}
+
+function showCulprit(
+  votes: readonly Result[],
+  check: CheckDefinition,
+): Pick<RoundResource, 'culprit'> {
+  const addresses = findFailingAddresses(tallyResults(undefined, votes, check));
+  return addresses === undefined ? {} : { culprit: describeAddresses(addresses) };
 }
 
 function showRound(

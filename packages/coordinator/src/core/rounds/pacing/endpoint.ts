@@ -29,6 +29,15 @@ export function readAddress({ response }: Result): string | undefined {
   return response?.addresses.toSorted()[0] ?? response?.address ?? undefined;
 }
 
+/** Whether the check went to another address of the same name. Its success then says nothing about a refusal at this one. */
+export function hasAvoided({ response }: Result, address: string | null = null): boolean {
+  return (
+    address !== null &&
+    response?.address !== address &&
+    response?.addresses.includes(address) === true
+  );
+}
+
 /** Requests that a check has made: one for each redirect and step. */
 export function countRequests(result: Result): number {
   const steps = result.v === 1 ? 1 : (result.steps?.length ?? 1);

@@ -1,5 +1,6 @@
 /** What one counted vote tells the pacer about its monitor and its server. */
 import { uuid7Time, type Result } from '@trustmonitor/protocol';
+import { hasAvoided } from './endpoint.ts';
 import { hasOpenRefusal, type PacedMonitor } from './paced-monitor.ts';
 import type { Server } from './server.ts';
 
@@ -13,7 +14,10 @@ export function learn(monitor: PacedMonitor, server: Server, vote: Result, nowMs
   server.noteAnswer(monitor.id);
   if (vote.outcome === 'up') return notePass(monitor, server, vote, nowMs);
   if (isRefused(vote) && monitor.round === 'crowded')
-    monitor.refusal = server.noteRefusal(uuid7Time(vote.round), nowMs);
+    monitor.refusal = {
+      ...server.noteRefusal(uuid7Time(vote.round), nowMs),
+      address: vote.response?.address,
+    };
   else if (isRefused(vote) || vote.outcome === 'down') noteFailure(monitor, server, vote, nowMs);
   return false;
 }
@@ -29,7 +33,7 @@ function notePass(monitor: PacedMonitor, server: Server, vote: Result, nowMs: nu
     server.noteBlip(id, blip.atMs, nowMs);
   }
   if (refusal === null || openedAtMs <= refusal.openedAtMs) return false;
-  const isOpen = hasOpenRefusal(monitor);
+  const isOpen = hasOpenRefusal(monitor) && !hasAvoided(vote, refusal.address);
   if (isOpen) server.explainRefusals(id, refusal.wasAtRate, nowMs);
   monitor.refusal = null;
   return isOpen;

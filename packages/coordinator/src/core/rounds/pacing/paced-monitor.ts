@@ -67,7 +67,11 @@ export interface PacedMonitor {
   /** It has failed alone without an incident, and the engine has not yet forgotten that. */
   failsAlone: boolean;
   /** Its last refusal in a crowded round, until a vote settles it. */
-  refusal: { readonly openedAtMs: number; readonly wasAtRate: boolean } | null;
+  refusal: {
+    readonly openedAtMs: number;
+    readonly wasAtRate: boolean;
+    readonly address?: string | null | undefined;
+  } | null;
   isRequested: boolean;
   wait: Wait | null;
 }
