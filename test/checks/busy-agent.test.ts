@@ -1,6 +1,7 @@
 /** A real agent beside busy loops. One site is slow one time in five, and another never. */
 // @module-tag long
 // @module-tag alone
+// @module-tag soak
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

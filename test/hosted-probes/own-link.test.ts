@@ -59,18 +59,22 @@ async function start() {
   return { internet, globalping, target, machine, pages, warned, heal };
 }
 
-inNamespaces('with its own link cut, it pages nobody, and names the link', async () => {
-  const { internet, globalping, machine, pages, warned, heal } = there!;
-  onTestFailed(machine.showLog);
-  internet.swallow('home', 'target', 'canary');
-  await warned(`The link of ${machine.region} is down`);
-  expect((await machine.api.monitor('shop')).verdict).toBe('unknown');
-  expect(globalping.used).toBe(0);
-  await heal();
-  expect(pages()).toEqual([]);
-});
+inNamespaces(
+  'with its own link cut, it pages nobody, and names the link',
+  { tags: 'long' },
+  async () => {
+    const { internet, globalping, machine, pages, warned, heal } = there!;
+    onTestFailed(machine.showLog);
+    internet.swallow('home', 'target', 'canary');
+    await warned(`The link of ${machine.region} is down`);
+    expect((await machine.api.monitor('shop')).verdict).toBe('unknown');
+    expect(globalping.used).toBe(0);
+    await heal();
+    expect(pages()).toEqual([]);
+  },
+);
 
-inNamespaces('with only its way to the target cut, it pages nobody', async () => {
+inNamespaces('with only its way to the target cut, it pages nobody', { tags: 'long' }, async () => {
   const { internet, machine, pages, warned, heal } = there!;
   onTestFailed(machine.showLog);
   internet.swallow('home', 'target');
