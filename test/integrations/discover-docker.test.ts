@@ -63,6 +63,15 @@ test('follows events, isolates what is refused, and leaves alone what people did
   await expect
     .poll(async () => (await monitors())['dd-web']?.labels)
     .toEqual({ 'discovered-from': 'container dd-web' });
+
+  // A service that is retired on purpose is not checked any more, until that is undone.
+  daemon.run('dd-retired', labels());
+  await discoverer.said('created dd-retired');
+  daemon.run('dd-retired', labels({ 'trustmonitor.discover': 'false' }));
+  await discoverer.said('paused dd-retired');
+  expect((await monitors())['dd-retired']?.enabled).toBe(false);
+  daemon.run('dd-retired', labels());
+  await expect.poll(async () => (await monitors())['dd-retired']?.enabled).toBe(true);
   expect(discoverer.log.match(/dd-mars/g)).toHaveLength(1);
   expect(await discoverer.end('SIGTERM')).toBe(0);
 });

@@ -4,6 +4,8 @@
  *     present -- its object is gone --> missing -- up after the grace time --> removed
  *        ^------- its object is back ------'
  *
+ * An object with `discover: false` is retired on purpose, so its monitors are also paused, and page nobody.
+ *
  * `missing` is a label of the monitor, so a restart forgets nothing. A pass starts from a complete
  * reading of the source, or not at all.
  */
@@ -13,6 +15,7 @@ import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { originOf, type Outcome, type Snapshot, type Source } from './source.ts';
 import {
   findMonitors,
+  isLeftOut,
   MISSING,
   ORIGIN,
   type Findings,
@@ -67,7 +70,8 @@ export class Reconciler {
     const { problems, stored } = await this.#write(api, found, before);
     const gone = goneOf(stored, { ...found, problems }, snapshot);
     const isKept = ({ id, labels }: MonitorResource) => MISSING in labels && !gone.has(id);
-    await mark(api, [...stored.values()].filter(isKept), null);
+    await mark(api, [...stored.values()].filter(isKept), { [MISSING]: null });
+    await this.#pauseLeftOut(api, [...gone.values()], snapshot);
     const waiting = await this.#retire(api, [...gone.values()], new Set(due.map(({ id }) => id)));
     const remarks = [...problems, ...found.notes].map(
       ({ object, text }) => `${originOf(object)}: ${text}`,
@@ -110,6 +114,20 @@ export class Reconciler {
     };
   }
 
+  async #pauseLeftOut(
+    api: ApiClient,
+    gone: readonly MonitorResource[],
+    { objects }: Snapshot,
+  ): Promise<void> {
+    const origins = objects.filter((one) => isLeftOut(one, this.#source.prefix)).map(originOf);
+    const running = gone.filter(
+      ({ enabled, labels }) => enabled && origins.includes(labels[ORIGIN] ?? ''),
+    );
+    await mark(api, running, { [PAUSED]: 'true' });
+    await editAll(api, running, { action: 'pause' });
+    for (const { id } of running) this.#say(`paused ${id}`);
+  }
+
   /** Returns why each of the remaining monitors stays. */
   async #retire(
     api: ApiClient,
@@ -117,7 +135,7 @@ export class Reconciler {
     due: ReadonlySet<string>,
   ): Promise<string[]> {
     const unmarked = gone.filter(({ labels }) => !(MISSING in labels));
-    await mark(api, unmarked, 'true');
+    await mark(api, unmarked, { [MISSING]: 'true' });
     const waiting: string[] = [];
     for (const monitor of gone) {
       const { id, labels } = monitor;
@@ -172,11 +190,19 @@ function whyKept(monitor: MonitorResource): string {
   return 'it is not up; pause or delete it if the service is retired';
 }
 
-async function mark(api: ApiClient, monitors: readonly MonitorResource[], value: string | null) {
+type Labels = Record<string, string | null>;
+
+const mark = (api: ApiClient, monitors: readonly MonitorResource[], labels: Labels) =>
+  editAll(api, monitors, { action: 'label', labels });
+
+async function editAll(
+  api: ApiClient,
+  monitors: readonly MonitorResource[],
+  edit: { readonly action: 'label'; readonly labels: Labels } | { readonly action: 'pause' },
+): Promise<void> {
   for (let i = 0; i < monitors.length; i += MAX_SELECTED) {
     const match = { monitors: monitors.slice(i, i + MAX_SELECTED).map(({ id }) => id) };
-    const labels = { [MISSING]: value };
-    await api.post('/v1/bulk', BulkResult, { match, action: 'label', labels, includeOwned: true });
+    await api.post('/v1/bulk', BulkResult, { match, ...edit, includeOwned: true });
   }
 }
 

@@ -67,10 +67,14 @@ export function findMonitors(objects: readonly Deployed[], choice: Choice): Find
   return { ...found, wanted: withDistinctIds(found, choice) };
 }
 
+/** Whether it has `discover: false`. */
+export const isLeftOut = ({ labels }: Deployed, prefix: string): boolean =>
+  /^\s*false\s*$/i.test(labels[`${prefix}discover`] ?? '');
+
 function addLabelled(object: Deployed, { prefix, all, stored }: Choice, found: Findings): void {
   const { labels } = object;
   const isAsked = Object.keys(labels).some((label) => label.startsWith(prefix));
-  if (/^\s*false\s*$/i.test(labels[`${prefix}discover`] ?? '')) return;
+  if (isLeftOut(object, prefix)) return;
   found.problems.push(...misspelledIn(object, prefix).map((text) => ({ object, text })));
   if (!(isAsked || all)) return;
   const routes = object.routes.filter(({ host }) => isAsked || isPublic(host));
