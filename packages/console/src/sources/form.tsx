@@ -104,7 +104,7 @@ export function SourceForm({ source, onDone }: FormProps) {
         />
         <Field
           label="Resolve if not repeated for"
-          hint="Such as 12h. Empty: wait for the recovery."
+          hint="Empty: 25h, and never for PagerDuty’s events."
           {...field('resolveAfter')}
         />
       </div>

@@ -36,7 +36,7 @@ export const Source = Strict({
     'Alert if nothing fires for this long. An alert named Watchdog or DeadMansSwitch then only counts as a sign of life.',
   ),
   resolveAfter: duration(
-    'Resolve an alert that is not repeated for this long. Default: wait for its recovery.',
+    'Resolve an alert that is not repeated for this long. Default: 25h; a `pagerduty` source waits for the recovery.',
   ),
 });
 export type Source = Static<typeof Source>;

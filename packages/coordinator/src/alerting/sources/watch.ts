@@ -5,6 +5,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { storeSteps, type InboundStep } from '../warnings/inbound.ts';
 import { selectInboundOf, selectOpenInbound } from '../warnings/warnings-table.ts';
 import type { Signal } from './formats/format.ts';
+import { FORMATS } from './formats/index.ts';
 import { applySignals, nameSubject, resolve } from './life.ts';
 import {
   LOSING_KEY,
@@ -119,8 +120,9 @@ export class SourceWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: str
     { definition }: StoredSource,
     atMs: number,
   ): Promise<InboundStep[]> {
-    if (definition.resolveAfter === undefined) return [];
-    const afterMs = parseDuration(definition.resolveAfter);
+    const { resolveAfter = FORMATS[definition.type].resolveAfter } = definition;
+    if (resolveAfter === undefined) return [];
+    const afterMs = parseDuration(resolveAfter);
     if (!this.#hasListened(afterMs, atMs)) return [];
     const stale = await selectInboundOf(db, definition.id, atMs - afterMs);
     return stale.map((one) => resolve(one, `not repeated for ${formatSpan(afterMs)}`, atMs));

@@ -4,6 +4,7 @@ import type { PlanResult, SourceResource, WarningDetail } from '@trustmonitor/pr
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { claimOutbox, insertOutbox } from '../../../src/recipients/channels/outbox-table.ts';
+import { SourceWatch } from '../../../src/alerting/sources/watch.ts';
 import { buildStory, type Message } from '../../../src/messages/story.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -247,6 +248,22 @@ test('a silent source alerts until it fires again, and what is not repeated expi
   await addSource(api, 'dog', { expectWithin: '1h' });
   await source.send(firing('Watchdog'));
   expect(await source.listOpen()).toEqual([]);
+});
+
+test('an alert that Alertmanager has silenced resolves after 25 hours', async () => {
+  const source = await addSource(api, 'muted');
+  await source.send(firing('Silenced'), firing('Daily'));
+  await database.query(
+    `update warning set inbound = inbound || jsonb_build_object('firedAtMs',
+       (inbound ->> 'firedAtMs')::float8 - 3600000 * case summary when 'Daily' then 24.5 else 25.5 end)
+      where inbound ->> 'source' = 'muted'`,
+  );
+  // Senders get five minutes to retry after a start.
+  let nowMs = Date.now();
+  const deps = { database, apiUrl: api.url, log: network.log(), clock: () => nowMs };
+  const watch = new SourceWatch(deps);
+  for (let i = 0; i <= 10; i += 1, nowMs += 30_000) await watch.run();
+  expect(await source.listOpen()).toMatchObject([{ summary: 'Daily' }]);
 });
 
 test("an outage's message passes the waiting ones of sources", async () => {

@@ -61,6 +61,8 @@ export const ALERTMANAGER: Format = {
     const error = explainUnreadable(withTexts(alerts[first]), first);
     return { ...received, unreadable: { count: all.length - signals.length, error } };
   },
+  // It sends no recovery for an alert that it has silenced. Its `repeat_interval` is 4h by default, and often 12h or 24h.
+  resolveAfter: '25h',
   instructions: 'Merge these lines into alertmanager.yml, and reload Alertmanager.',
   writeSnippet: ({ expectWithin }, { url }) => `route:
   receiver: trustmonitor${expectWithin === undefined ? '' : writeWatchdogRoute(expectWithin)}

@@ -53,6 +53,8 @@ export interface Format {
   path(key: string): string;
   /** Throws `input.malformed` if it cannot tell the alerts apart. */
   read(body: unknown, source: Source): Received | Promise<Received>;
+  /** For a sender that repeats what still fires: the default of `resolveAfter`. */
+  readonly resolveAfter?: string;
   readonly instructions: string;
   writeSnippet(source: Source, address: { readonly url: string; readonly key: string }): string;
 }
