@@ -2283,6 +2283,7 @@ CREATE TABLE rotation (
   error text,
   is_public_only boolean NOT NULL DEFAULT false,
   skipped text[] NOT NULL DEFAULT '{}'::text[],
+  turn_offset integer NOT NULL DEFAULT 0,
   CONSTRAINT rotation_pkey PRIMARY KEY (id)
 );
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON rotation FOR EACH ROW EXECUTE FUNCTION count_change();

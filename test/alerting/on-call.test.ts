@@ -113,7 +113,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     });
     expect(clicks).toBe(6);
     expect((await api.call('GET', '/v1/routing')).body).toMatchObject({
-      notify: ['rotation:primary'],
+      notify: ['channels:all', 'rotation:primary'],
       escalate: [{ afterMs: 600_000, notify: ['rotation:primary/next'] }],
     });
     await shows(ada, 'Ada has no personal channel');
@@ -267,5 +267,33 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
       notifyAtShiftStart: true,
     });
     expect(faults).toEqual([]);
+  });
+
+  test('a channel that is added beside an earlier list of all channels gets alerts, and an edit names its handover', async () => {
+    const url = `http://127.0.0.1:${ntfyPort}/hook`;
+    const route = (notify: string[]) =>
+      api.call('PUT', '/v1/routing', { notify }, { 'if-match': '*' });
+    await api.call('POST', '/v1/channels', { id: 'ops', type: 'webhook', url });
+    await route(['rotation:primary']);
+    await ada.goto('/notifications?form=channel');
+    await shows(ada, 'No routing rule names this channel');
+    await review(ada, 'on-call-unrouted');
+    await route(['ops', 'rotation:primary']);
+    await ada.getByLabel('Type', { exact: true }).selectOption('slack');
+    await ada.getByLabel('URL', { exact: true }).fill(url);
+    await press(ada, 'Add channel');
+    await shows(ada, 'All shared channels');
+    expect((await api.call('GET', '/v1/routing')).body).toMatchObject({
+      notify: ['channels:all', 'rotation:primary'],
+    });
+
+    const people = ['ben@example.com', 'cy@example.com'];
+    const start = new Date(Date.now() - 86_400_000).toISOString().slice(0, 16);
+    await api.call('PUT', '/v1/rotations/a', { id: 'a', timezone: 'UTC', start, people });
+    await ada.goto('/on-call');
+    await press(ada, 'Edit rotation');
+    await ada.getByRole('group', { name: 'People' }).getByLabel('Ben').uncheck();
+    await shows(ada, 'On call in a changes at once, from ben@example.com to cy@example.com.');
+    await review(ada, 'on-call-handover');
   });
 });

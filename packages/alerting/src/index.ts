@@ -160,6 +160,7 @@ export {
   type StageLimits,
 } from './gate/stages.ts';
 export { withoutPeople } from './rota/without-people.ts';
+export { keepTurn, withOffset } from './rota/keep-turn.ts';
 export { FACETS, formOf, type Form } from './shape/form.ts';
 export type { Facets } from './shape/facets.ts';
 export {

@@ -278,7 +278,12 @@ export {
   isReferenceGap,
 } from './api/gap-words.ts';
 export { isForbiddenReason, looksPrivate } from './api/private-words.ts';
-export { ESCALATION_LABEL, EVERYBODY, escalationIdOf } from './resources/escalation.ts';
+export {
+  ALL_CHANNELS,
+  ESCALATION_LABEL,
+  EVERYBODY,
+  escalationIdOf,
+} from './resources/escalation.ts';
 export { completeAlert } from './monitors/monitor-alerts.ts';
 export { parseRecipient } from './resources/recipient.ts';
 export {

@@ -24,10 +24,11 @@ interface Props {
 }
 
 interface LineProps extends Props {
+  readonly isUnrouted?: boolean;
   readonly onFailing: (id: string, isFailing: boolean) => void;
 }
 
-export function ChannelLine({ onFailing, ...props }: LineProps) {
+export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LineProps) {
   const { channel, reload } = props;
   const { id } = channel;
   const mayWrite = useMay('channels:write');
@@ -67,6 +68,11 @@ export function ChannelLine({ onFailing, ...props }: LineProps) {
           </button>
         )}
       </div>
+      {isUnrouted && (
+        <p className="warn">
+          No routing rule names this channel, so it gets only the outages of monitors that name it.
+        </p>
+      )}
       <ErrorMessage error={act.error ?? deliveries.error} />
       {tested !== null && <Tested delivery={tested} />}
       {isOpen && mayWrite && <Settings {...props} />}

@@ -2,7 +2,7 @@
 import type { Channel } from '@trustmonitor/protocol';
 import { useCallback, useState, type ReactNode } from 'react';
 import { Unchecked, write } from '../api/client.ts';
-import { useAll } from '../api/resource.ts';
+import { useAll, useRead } from '../api/resource.ts';
 import { ChannelForm } from '../channels/channel-form.tsx';
 import { canSubscribe, subscribeThisBrowser } from '../channels/push-subscription.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
@@ -13,6 +13,7 @@ import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { ChannelLine } from './channel-line.tsx';
 import { DigestSection } from './digest.tsx';
+import { listUnrouted, routeNewChannel } from './route-channels.ts';
 import { LoopbackWarning } from '../parts/loopback-warning.tsx';
 
 const routing = () => import('./routing.tsx');
@@ -29,6 +30,8 @@ export function NotificationsPage() {
   const isAdding = mayWrite && (form === 'channel' || data?.length === 0);
   const add = async (channel: unknown): Promise<void> => {
     await write('POST', '/v1/channels', new Unchecked(channel));
+    // Not everybody may edit the routing. The channel's line then says that no rule names it.
+    await routeNewChannel(data ?? []).catch(() => undefined);
     closeForm();
     reload();
   };
@@ -91,6 +94,11 @@ function Channels({ all, reload, rules, children }: ChannelsProps) {
     (id: string, isFailing: boolean) => setStates((old) => new Map(old).set(id, isFailing)),
     [],
   );
+  const unrouted = useRead(
+    `unrouted among ${all.map(({ id }) => id).join()}`,
+    (signal) => listUnrouted(all, signal),
+    { isCached: false },
+  ).data;
   const failing = all.map(({ id }) => id).filter((id) => states.get(id) === true);
   return (
     <div className="columns channels">
@@ -110,6 +118,7 @@ function Channels({ all, reload, rules, children }: ChannelsProps) {
               all={all}
               reload={reload}
               onFailing={onFailing}
+              isUnrouted={unrouted?.includes(channel.id) === true}
             />
           ))}
         </Section>

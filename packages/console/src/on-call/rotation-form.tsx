@@ -2,7 +2,14 @@
 import { route } from '@trustmonitor/client';
 import { newIdOf, type Rotation } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { getVersioned, hasStatus, putVersioned, type Versioned } from '../api/client.ts';
+import {
+  Unchecked,
+  getVersioned,
+  hasStatus,
+  putVersioned,
+  write,
+  type Versioned,
+} from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
 import { unlessEmpty } from '../model/fields.ts';
 import { LoadState } from '../parts/basics.tsx';
@@ -16,7 +23,6 @@ import { RotationHours } from '../parts/weekly-hours.tsx';
 import { RuleFields, routeTo } from './rotation-rule.tsx';
 import { NEXT, type Rule } from './routing-rule.ts';
 import { OWN_ZONE, lastHandover } from '../recipients/times.ts';
-import { keepingTurn, whoseTurn } from './turns.ts';
 import { serverNow } from '../model/server-time.ts';
 
 const EVERY = [
@@ -79,11 +85,11 @@ export function RotationForm({ stored, onDone }: Props) {
   const [made, setMade] = useState<string | null>(null);
   const { name, source, ical, timezone, start, every } = values;
   const { id = made ?? newIdOf(name), overrides, fallback } = stored?.value ?? {};
+  const who = source === 'ical' ? { ical } : { people, start, every };
+  const rotation = { id, name, timezone, ...who, hours: unlessEmpty(hours), overrides, fallback };
   const submit = async (): Promise<void> => {
     form.requireCurrent();
     if (source === 'turns' && people.length === 0) throw new Error('Choose at least one person.');
-    const who = source === 'ical' ? { ical } : { people, start, every };
-    const rotation = { id, name, timezone, ...who, hours: unlessEmpty(hours), overrides, fallback };
     const etag = made === null ? (stored?.etag ?? null) : '*';
     await putVersioned(route('/v1/rotations/{id}', { id }), rotation, etag).catch(
       (error: unknown) => {
@@ -117,7 +123,7 @@ export function RotationForm({ stored, onDone }: Props) {
       {source === 'turns' && (
         <>
           <Turns people={people} onPeople={field('people').onValue} />
-          <TurnChange before={stored?.value} after={values} onPeople={field('people').onValue} />
+          {stored !== null && people.length > 0 && <Handover rotation={rotation} />}
         </>
       )}
       <RuleFields id={id} name={name} rule={rule} onRule={field('rule').onValue} />
@@ -192,29 +198,20 @@ function Turns({ people, onPeople }: TurnsProps) {
   );
 }
 
-interface ChangeProps extends Pick<TurnsProps, 'onPeople'> {
-  readonly before: Rotation | undefined;
-  readonly after: Required<Pick<Rotation, 'people' | 'start' | 'every' | 'timezone'>>;
-}
-
-/** Turns are counted from the first one, so one person more or fewer can hand over the present turn. */
-function TurnChange({ before, after, onPeople }: ChangeProps) {
-  const known = new Map(usePeople());
-  const nowMs = serverNow();
-  const was = before === undefined ? null : whoseTurn(before, nowMs);
-  const is = whoseTurn(after, nowMs);
-  if (was === null || was === is || after.people.length === 0) return null;
-  const kept = keepingTurn(after, was, nowMs);
-  const nameOf = (email: string): string => known.get(email) ?? email;
-  return (
+/** What `plan` says if saving would end the present turn. */
+function Handover({ rotation }: { readonly rotation: object }) {
+  const file = { keepOwners: true, monitors: [], rotations: [rotation] };
+  const plan = useRead(
+    `plan ${JSON.stringify(file)}`,
+    () => write('POST', '/v1/plan', new Unchecked(file)),
+    {
+      isCached: false,
+    },
+  );
+  const note = plan.data?.pagingNotes?.find((one) => one.startsWith('On call in'));
+  return note === undefined ? null : (
     <p className="duty-warning" role="status">
-      Saving ends the turn of {nameOf(was)} at once, and {is === null ? 'nobody' : nameOf(is)} takes
-      over.{' '}
-      {kept !== null && (
-        <button type="button" onClick={() => onPeople(kept)}>
-          Keep {nameOf(was)} on call
-        </button>
-      )}
+      {note}
     </p>
   );
 }

@@ -1,7 +1,7 @@
 /** The part of the rotation form that adds the rotation to the default escalation, and to the rules that would skip it. */
 import { EVERYBODY } from '@trustmonitor/protocol';
 import { ruleName } from '../alerts/rule-name.ts';
-import { get, getAll, getVersioned, hasStatus, putVersioned } from '../api/client.ts';
+import { getVersioned, putVersioned } from '../api/client.ts';
 import { useAll, useRead } from '../api/resource.ts';
 import { LoadState } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
@@ -19,17 +19,16 @@ interface RuleProps {
 }
 
 function DefaultSteps({ id, name, rule }: RuleProps) {
-  const read = useRead('routing and receivers', readRouting, { isCached: false });
+  const read = useRead('routing for its steps', readRouting, { isCached: false });
   const recipients = [...rotationChoices({ id, name }), ...useRoutedRecipients()];
   if (read.data === null) return <LoadState of={read} />;
   return (
     <div className="paged" role="group" aria-label="Who is paged">
       <p>The default escalation becomes:</p>
       <StepList
-        rule={withRotation(read.data.spec, `rotation:${id}`, rule, read.data)}
+        rule={withRotation(read.data.spec, `rotation:${id}`, rule)}
         recipients={recipients}
       />
-      <p className="muted">Channels that you add later get alerts once a step names them.</p>
     </div>
   );
 }
@@ -108,21 +107,13 @@ export function RuleFields(props: RuleProps) {
 
 async function readRouting() {
   const { value, etag } = await getVersioned('/v1/routing');
-  const channels = (await getAll('/v1/channels', 500)).flatMap(({ id, only }) => (only ? [] : id));
-  const teams = await get('/v1/teams').then(
-    ({ data }) => data,
-    (error: unknown) => {
-      if (hasStatus(error, 403)) return [];
-      throw error;
-    },
-  );
-  return { spec: value.spec, etag, channels, teams };
+  return { spec: value.spec, etag };
 }
 
 type Read = Awaited<ReturnType<typeof readRouting>>;
 
 function planRouting(read: Read, rotation: string, rule: Rule) {
-  const added = rule.isOn ? withRotation(read.spec, rotation, rule, read) : read.spec;
+  const added = rule.isOn ? withRotation(read.spec, rotation, rule) : read.spec;
   const { skipping, fixed } = fixSkipping(added, rotation);
   return { skipping, spec: rule.fixesRules === true && skipping.length > 0 ? fixed : added };
 }

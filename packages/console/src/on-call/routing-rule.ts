@@ -1,10 +1,5 @@
 /** The routing that the rotation form writes. */
-import {
-  escalationIdOf,
-  parseRecipient,
-  type RoutingInput,
-  type TeamResource,
-} from '@trustmonitor/protocol';
+import { ALL_CHANNELS, parseRecipient, type RoutingInput } from '@trustmonitor/protocol';
 
 export const NEXT = '/next';
 
@@ -17,44 +12,17 @@ export interface Rule {
   readonly fixesRules?: boolean;
 }
 
-interface Known {
-  readonly channels: readonly string[];
-  readonly teams: readonly Pick<TeamResource, 'selector' | 'channels'>[];
-}
-
-/** Adds the rotation to the default rule, beside the channels that get its alerts today. */
+/** Adds the rotation to the default rule, beside the channels that get its alerts. */
 export function withRotation(
   spec: RoutingInput,
   rotation: string,
   { to, minutes }: Rule,
-  { channels, teams }: Known,
 ): RoutingInput {
   const later = to === NEXT ? rotation + NEXT : to;
   const kept = (spec.escalate ?? []).filter(({ notify }) => notify.join() !== later);
   const escalated =
     to === '' ? spec : { ...spec, escalate: [...kept, { after: `${minutes}m`, notify: [later] }] };
-  if (spec.notify !== undefined) {
-    return { ...escalated, notify: [...new Set([...spec.notify, rotation])] };
-  }
-  // The channel to escalate to is not woken at once.
-  const first = channels.filter((id) => id !== later);
-  // Named in the default rule, a team's channel is paged for every monitor. But rules that exist may
-  // inherit it from there, and would lose it.
-  const { routes: rules = [] } = spec;
-  const own = (rules.some((one) => escalationIdOf(one) === null || !one.notify) ? [] : teams)
-    .map(({ selector, channels }) => ({
-      selector,
-      ids: first.filter((id) => channels.includes(id)),
-    }))
-    .filter(({ ids }) => ids.length > 0);
-  const notify = [...first.filter((id) => own.every(({ ids }) => !ids.includes(id))), rotation];
-  const routes = own.map(({ selector, ids }, i) => ({
-    match: selector,
-    notify: [...ids, ...notify],
-    // A monitor can be in several teams.
-    ...(i < own.length - 1 && { continue: true }),
-  }));
-  return { ...escalated, notify, ...(routes.length > 0 && { routes: [...rules, ...routes] }) };
+  return { ...escalated, notify: [...new Set([...(spec.notify ?? [ALL_CHANNELS]), rotation])] };
 }
 
 type Steps = Pick<RoutingInput, 'notify' | 'escalate'>;
@@ -69,7 +37,9 @@ function skips({ notify = [], escalate = [] }: Steps, root: Steps, rotation: str
   const all = [notify, ...escalate.map((step) => step.notify)].flat();
   if (all.includes(rotation)) return false;
   const isInherited = escalate === root.escalate && root.notify?.includes(rotation) === true;
-  const pagesOthers = notify.some((name) => parseRecipient(name).kind !== 'channel');
+  const pagesOthers = notify.some(
+    (name) => name !== ALL_CHANNELS && parseRecipient(name).kind !== 'channel',
+  );
   return all.includes(rotation + NEXT) || (isInherited && escalate.length > 0 && !pagesOthers);
 }
 

@@ -1,5 +1,5 @@
 /** Whom an alert can notify: channels, rotations and people. */
-import { EVERYBODY } from '@trustmonitor/protocol';
+import { ALL_CHANNELS, EVERYBODY } from '@trustmonitor/protocol';
 import { getAll } from '../api/client.ts';
 import { useRead, useResource } from '../api/resource.ts';
 import { usePeople } from './overrides.tsx';
@@ -19,7 +19,11 @@ export function useRecipients(): Choices {
 }
 
 /** Those that a routing rule can name. */
-export const useRoutedRecipients = (): Choices => [...useRecipients(), [EVERYBODY, 'Everybody']];
+export const useRoutedRecipients = (): Choices => [
+  ...useRecipients(),
+  [EVERYBODY, 'Everybody'],
+  [ALL_CHANNELS, 'All shared channels'],
+];
 
 /** Also for one that is not on offer, such as a person who has left. */
 export const recipientName = (known: Choices, id: string): string =>

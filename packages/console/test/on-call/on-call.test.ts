@@ -1,43 +1,34 @@
 /** What the on-call forms write, and what they say before a change. */
-import { newIdOf, type RoutingInput } from '@trustmonitor/protocol';
+import { newIdOf, type Channel, type RoutingInput } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { caveatsOf, lossesWithout } from '../../src/recipients/consequences.ts';
 import { fixSkipping, NEXT, withRotation } from '../../src/on-call/routing-rule.ts';
-import { keepingTurn, whoseTurn } from '../../src/on-call/turns.ts';
+import { isUnrouted, withAllChannels } from '../../src/alerts/default-rule.ts';
 import { valueWords } from '../../src/model/field-words.ts';
 
 const RULE = { isOn: true, to: NEXT, minutes: '10' };
-const PAY = { labels: { team: 'pay' } };
-const KNOWN = { channels: ['ops', 'pay'], teams: [{ selector: PAY, channels: ['pay'] }] };
 
-test("a new rotation leaves a team's channel with the alerts of its team", () => {
-  expect(withRotation({}, 'rotation:a', RULE, KNOWN)).toEqual({
-    notify: ['ops', 'rotation:a'],
+test('a new rotation keeps all channels, also later ones', () => {
+  expect(withRotation({}, 'rotation:a', RULE)).toEqual({
+    notify: ['channels:all', 'rotation:a'],
     escalate: [{ after: '10m', notify: ['rotation:a/next'] }],
-    routes: [{ match: PAY, notify: ['pay', 'ops', 'rotation:a'] }],
   });
+  expect(withRotation({ notify: ['ops'] }, 'rotation:a', RULE).notify).toEqual([
+    'ops',
+    'rotation:a',
+  ]);
 });
 
-test('rules that inherit their channels lose none, and an escalation is not notified at once', () => {
-  const routes = [{ match: PAY, remindEvery: '1h' }];
-  expect(withRotation({ routes }, 'rotation:a', { ...RULE, to: 'ops' }, KNOWN)).toMatchObject({
-    notify: ['pay', 'rotation:a'],
-    routes,
-  });
-});
-
-test('a fourth person would take the present turn, unless the circle begins elsewhere', () => {
-  const three = { people: ['a', 'b', 'c'], start: '2027-01-04T09:00', timezone: 'Europe/Berlin' };
-  // The sixteenth turn begins at 09:00 in summer time.
-  const nowMs = Date.parse('2027-04-19T07:00Z');
-  const four = { ...three, people: ['a', 'b', 'c', 'd'] };
-  expect([whoseTurn(three, nowMs - 1_000), whoseTurn(three, nowMs)]).toEqual(['c', 'a']);
-  expect(whoseTurn(four, nowMs)).toBe('d');
-  expect(keepingTurn(four, 'a', nowMs)).toEqual(['b', 'c', 'd', 'a']);
-  expect(keepingTurn(four, 'gone', nowMs)).toBeNull();
-  for (const half of [{ timezone: 'Europe/Ber' }, { start: '' }, { start: '2028-01-01T09:00' }]) {
-    expect(whoseTurn({ ...three, ...half }, nowMs)).toBeNull();
-  }
+test('a list of every channel beside a rotation becomes all channels, and a choice stays', () => {
+  const hook = (id: string) => ({ id, type: 'webhook', url: 'https://hook.test/' }) as Channel;
+  const [ops, late] = [hook('ops'), hook('late')];
+  const spec = { notify: ['ops', 'rotation:a'] };
+  const all = { notify: ['channels:all', 'rotation:a'] };
+  expect(withAllChannels(spec, [ops])).toEqual(all);
+  expect(withAllChannels(spec, [ops, late])).toBeNull();
+  expect(withAllChannels({ notify: ['ops'] }, [ops])).toBeNull();
+  expect([spec, all, {}].map((one) => isUnrouted(late, one))).toEqual([true, false, false]);
+  expect(isUnrouted(ops, spec)).toBe(false);
 });
 
 test('people who could not handle an alert are named', () => {
@@ -84,7 +75,7 @@ test('a rule that inherits only the later steps of a rotation is named, and gets
     { match, remindEvery: '1h' },
   ];
   const routes = [{ match, notify: ['bakery-chat'] }, ...others];
-  const spec = withRotation({ notify: ['ops'], routes }, 'rotation:r', RULE, KNOWN);
+  const spec = withRotation({ notify: ['ops'], routes }, 'rotation:r', RULE);
   const { skipping, fixed } = fixSkipping(spec, 'rotation:r');
   expect(skipping.map(({ pointer }) => pointer)).toEqual(['/routes/0']);
   expect(fixed.routes).toEqual([{ match, notify: ['bakery-chat', 'rotation:r'] }, ...others]);

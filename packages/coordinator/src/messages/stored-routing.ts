@@ -4,22 +4,32 @@
  * - A list with `people:all` ends with that name again, followed by the people of the time of writing.
  * - A route with `hours` continues, keeps its own `continue` under `written`, and has a twin for the other hours.
  *
- * Only the repeated name is still written, because 0.11.0 would read a plain `['people:all']` as nobody. Once that release
+ * Only the repeated name is still written, because 0.11.0 would read a plain `['people:all']` as nobody. It does not know
+ * `channels:all`, so that is repeated likewise, followed by the channels of the time of writing. Once that release
  * cannot run beside this one, a conversion can store the plain tree, and replace this file.
  */
-import { EVERYBODY, parseRecipient, type Routing } from '@trustmonitor/protocol';
+import { ALL_CHANNELS, EVERYBODY, parseRecipient, type Routing } from '@trustmonitor/protocol';
 
-export const toStored = (tree: Routing): Routing =>
-  mapEverybody(tree, (names) => [...names, EVERYBODY]);
+/** `channels`: the ids of the shared channels. */
+export const toStored = (tree: Routing, channels: readonly string[]): Routing =>
+  mapNames(tree, (names, later) => [
+    ...names,
+    ...(names.includes(ALL_CHANNELS)
+      ? [ALL_CHANNELS, ...channels.filter((id) => !later.includes(id))]
+      : []),
+    ...(names.includes(EVERYBODY) ? [EVERYBODY] : []),
+  ]);
 
 export const fromStored = (tree: Routing): Routing =>
-  mapEverybody(withoutAllHours(tree), withoutRepetition);
+  mapNames(withoutAllHours(tree), (names) =>
+    withoutRepetition(withoutRepetition(names, EVERYBODY, 'person'), ALL_CHANNELS, 'channel'),
+  );
 
-function withoutRepetition(names: string[]): string[] {
-  const last = names.lastIndexOf(EVERYBODY);
+function withoutRepetition(names: string[], all: string, kind: 'person' | 'channel'): string[] {
+  const last = names.lastIndexOf(all);
   const isAppended =
-    last > names.indexOf(EVERYBODY) &&
-    names.slice(last + 1).every((name) => parseRecipient(name).kind === 'person');
+    last > names.indexOf(all) &&
+    names.slice(last + 1).every((name) => parseRecipient(name).kind === kind);
   return isAppended ? names.slice(0, last) : names;
 }
 
@@ -35,15 +45,20 @@ function withoutAllHours({ written, ...stored }: StoredRoute): Routing {
   return routes ? { ...rule, routes } : rule;
 }
 
-function mapEverybody(rule: Routing, change: (names: string[]) => string[]): Routing {
+/** `later`: the names in the rule's later steps. */
+function mapNames(rule: Routing, change: (names: string[], later: string[]) => string[]): Routing {
   const { notify, escalate, routes } = rule;
-  const changed = (names: string[]) => (names.includes(EVERYBODY) ? change(names) : names);
+  const changed = (names: string[], atMs: number) =>
+    change(
+      names,
+      (escalate ?? []).flatMap((step) => (step.afterMs > atMs ? step.notify : [])),
+    );
   return {
     ...rule,
-    ...(notify && { notify: changed(notify) }),
+    ...(notify && { notify: changed(notify, 0) }),
     ...(escalate && {
-      escalate: escalate.map((step) => ({ ...step, notify: changed(step.notify) })),
+      escalate: escalate.map((step) => ({ ...step, notify: changed(step.notify, step.afterMs) })),
     }),
-    ...(routes && { routes: routes.map((one) => mapEverybody(one, change)) }),
+    ...(routes && { routes: routes.map((one) => mapNames(one, change)) }),
   };
 }

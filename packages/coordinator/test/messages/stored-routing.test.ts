@@ -14,17 +14,17 @@ test.each([[[ALL]], [[ALL, ADA]], [['ops', ALL, 'chat']], [['ops']], [[]]])(
   (names: string[]) => {
     const tree = everywhere(names);
     const released = everywhere(names.includes(ALL) ? [...names, ALL, ADA] : names);
-    expect([tree, toStored(tree), released].map(fromStored)).toEqual([tree, tree, tree]);
+    expect([tree, toStored(tree, []), released].map(fromStored)).toEqual([tree, tree, tree]);
   },
 );
 
 test('a list that names everybody twice loses no channel', () => {
   const tree = everywhere([ALL, ALL, 'ops']);
-  expect([tree, toStored(tree)].map(fromStored)).toEqual([tree, tree]);
+  expect([tree, toStored(tree, [])].map(fromStored)).toEqual([tree, tree]);
 });
 
 test('everybody is written twice, because 0.11.0 drops the last mention and what follows it', () => {
-  expect(toStored(everywhere([ALL, 'ops']))).toEqual(everywhere([ALL, 'ops', ALL]));
+  expect(toStored(everywhere([ALL, 'ops']), [])).toEqual(everywhere([ALL, 'ops', ALL]));
 });
 
 test('a route with hours is stored as it is, and is also read from the form of 0.11.0', () => {
@@ -34,5 +34,12 @@ test('a route with hours is stored as it is, and is also read from the form of 0
     ...tree,
     routes: [{ ...day, continue: true, written: {} }, { isOtherHours: true }],
   };
-  expect([toStored(tree), fromStored(tree), fromStored(released)]).toEqual([tree, tree, tree]);
+  expect([toStored(tree, []), fromStored(tree), fromStored(released)]).toEqual([tree, tree, tree]);
+});
+
+test('all channels are followed by those of today, and read as written beside everybody', () => {
+  const tree = { notify: ['channels:all', ALL, 'rotation:r'] };
+  const stored = toStored(tree, ['ops']);
+  expect(stored.notify).toEqual([...tree.notify, 'channels:all', 'ops', ALL]);
+  expect(fromStored(stored)).toEqual(tree);
 });

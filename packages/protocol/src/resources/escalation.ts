@@ -9,6 +9,9 @@ export const ESCALATION_LABEL = 'escalation';
 /** The recipient that stands for all people who can acknowledge. */
 export const EVERYBODY = 'people:all';
 
+/** The recipient that stands for the shared channels, also those that are added later. */
+export const ALL_CHANNELS = 'channels:all';
+
 interface Rule {
   readonly name?: string;
   readonly match?: Selector;

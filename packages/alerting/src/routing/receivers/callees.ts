@@ -14,6 +14,7 @@
  * follow anyway. Rights can change while a message waits, so the coordinator checks them again at each delivery.
  */
 import {
+  ALL_CHANNELS,
   isSelected,
   parseRecipient,
   type ConfinedSelector,
@@ -39,15 +40,41 @@ const NOBODY: Callee = { onCall: [], fallback: [], members: [] };
  * those that page if the alert may page only by name. Those who stood in before there was a shared channel keep their pages.
  */
 export function defaultChannels(facts: AlertFacts, all: RoutingConfig): Call[] {
-  const config = facts.pagesBy === undefined ? all : withoutPagers(all);
+  const config = asUnnamed(facts, all);
+  const calls = untilReached(atOnce(listConcerned(facts, config)), NOBODY, facts, config);
+  const kept = callKept([], facts, config);
+  return [...calls, ...kept].filter(({ channel }) => config.channels.has(channel));
+}
+
+const asUnnamed = (facts: AlertFacts, config: RoutingConfig): RoutingConfig =>
+  facts.pagesBy === undefined ? config : withoutPagers(config);
+
+function listConcerned(facts: AlertFacts, config: RoutingConfig): string[] {
   const monitors = monitorsOf(facts, config);
-  const concerned = sharedChannels(config).filter((id) => {
+  return sharedChannels(config).filter((id) => {
     const teams = config.channels.get(id)?.teams ?? [];
     return maySee(id, facts, config) || monitors.some((one) => isWithin(one, teams));
   });
-  const calls = untilReached(atOnce(concerned), NOBODY, facts, config);
-  const kept = callKept([], facts, config);
-  return [...calls, ...kept].filter(({ channel }) => config.channels.has(channel));
+}
+
+interface Step {
+  readonly notify: readonly string[] | undefined;
+  readonly afterMs: number;
+}
+
+/** Replaces `channels:all` by the channels that a route without names would notify, except those of later steps. */
+export function spellOutChannels(
+  steps: readonly Step[],
+  facts: AlertFacts,
+  config: RoutingConfig,
+): Step[] {
+  return steps.map(({ notify, afterMs }) => {
+    if (notify?.includes(ALL_CHANNELS) !== true) return { notify, afterMs };
+    const later = steps.flatMap((one) => (one.afterMs > afterMs ? (one.notify ?? []) : []));
+    const all = listConcerned(facts, asUnnamed(facts, config)).filter((id) => !later.includes(id));
+    const names = new Set(notify.flatMap((name) => (name === ALL_CHANNELS ? all : name)));
+    return { notify: names.size === 0 ? undefined : [...names], afterMs };
+  });
 }
 
 /** Those who stood in before there was a shared channel outside the teams: the rotation's members, or else the admins. */

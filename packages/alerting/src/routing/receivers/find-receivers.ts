@@ -12,7 +12,13 @@ import {
   type Responder,
 } from '../model/receiver.ts';
 import { findStandIn, listSpares } from '../model/stand-in.ts';
-import { callVolunteers, channelsFor, defaultChannels, reaches } from './callees.ts';
+import {
+  callVolunteers,
+  channelsFor,
+  defaultChannels,
+  reaches,
+  spellOutChannels,
+} from './callees.ts';
 import { withDestination } from './destinations.ts';
 import { isLimited, listLimited } from './listeners.ts';
 import { asRoot, findLeaves, leavesFor, onePerRoute, type Match } from './match-routes.ts';
@@ -308,7 +314,8 @@ function matchTree(
       afterMs,
       onResolve: true,
     });
-    const { steps, passesMs } = readEscalation(facts, found);
+    const { steps: written, passesMs } = readEscalation(facts, found);
+    const steps = spellOutChannels(written, facts, config);
     return steps.flatMap((step) => {
       const beside = steps
         .filter(({ afterMs }) => afterMs <= step.afterMs)

@@ -46,6 +46,7 @@ import {
   type StoredChannel,
 } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { findTurnOffset } from '../../recipients/on-call/schedule.ts';
 import type { PersonalRow } from '../../recipients/on-call/people-table.ts';
 import type { Loss } from '../references/loss.ts';
 import { REFERRING, type Referrer, type Referrers } from '../references/referrers.ts';
@@ -275,12 +276,26 @@ function personAfter(
 function rotationAfter(
   definition: Rotation,
   all: readonly StoredRotation[],
-  { owner }: PlanRun,
+  { owner, nowMs }: PlanRun,
 ): StoredRotation {
   const stored = all.find((one) => one.definition.id === definition.id);
   const unread = { events: [], skipped: [], error: null };
   if (stored === undefined) {
-    return { definition, owner, isPublicOnly: false, overrides: [], removed: [], ...unread };
+    return {
+      definition,
+      owner,
+      isPublicOnly: false,
+      turnOffset: 0,
+      overrides: [],
+      removed: [],
+      ...unread,
+    };
   }
-  return { ...stored, definition, ...(stored.definition.ical !== definition.ical && unread) };
+  const turnOffset = findTurnOffset(stored, definition, nowMs);
+  return {
+    ...stored,
+    definition,
+    turnOffset,
+    ...(stored.definition.ical !== definition.ical && unread),
+  };
 }

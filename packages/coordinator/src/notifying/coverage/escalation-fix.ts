@@ -2,6 +2,7 @@
 import { listRoutedSteps, type OwnRoute } from '@trustmonitor/alerting';
 import {
   parseRecipient,
+  ALL_CHANNELS,
   type Monitor,
   type Routing,
   type Selectable,
@@ -14,7 +15,10 @@ const isCallee = ({ notify }: OwnRoute): boolean => parseRecipient(notify).kind 
 
 /** Empty unless it names a person or a rotation, and does more than to page `recipient` at once. */
 export function findEscalation(monitor: Selectable, tree: Routing, recipient: string): OwnRoute[] {
-  const steps = listRoutedSteps(outageFacts(monitor, null), tree);
+  // A monitor's own `alerts` cannot name all channels.
+  const steps = listRoutedSteps(outageFacts(monitor, null), tree).filter(
+    ({ notify }) => notify !== ALL_CHANNELS,
+  );
   const isMore = steps.some(
     (one) => one.afterMs > 0 || (isCallee(one) && one.notify !== recipient),
   );

@@ -70,7 +70,7 @@ export async function writePlanNotes(
   );
 }
 
-/** Turns are counted from a rotation's start, so an edit of its people can hand over at once. */
+/** An edit hands over at once if it removes the person on call, or changes the order or the times of the turns. */
 export function noteHandovers(was: Settings, is: Settings, nowMs: number): string[] {
   return is.known.rotations.flatMap((rotation) => {
     const { id, ical } = rotation.definition;

@@ -21,7 +21,7 @@ export const calleesOf = (alerts: OwnAlerts) =>
 const calleesAmong = (named: readonly { name: string; pointer: string }[]) =>
   named
     .map((one) => ({ ...one, ...parseRecipient(one.name) }))
-    .filter(({ kind }) => kind !== 'channel');
+    .filter(({ kind }) => kind !== 'channel' && kind !== 'all-channels');
 
 export type NamedCallee = ReturnType<typeof calleesAmong>[number];
 

@@ -46,7 +46,7 @@ export const ROTATIONS: Resource<Rotation, Rotation, StoredRotation> = {
   async write(tx, changed, run, { actor }) {
     for (const { item, stored } of changed) {
       const owner = ownerAfter(run, ROTATION_KIND, stored?.owner ?? null);
-      await writeRotation(tx, item, stored, owner, actor);
+      await writeRotation(tx, item, stored, { owner, nowMs: run.nowMs }, actor);
     }
   },
   async remove(tx, pruned, _run, { actor }) {

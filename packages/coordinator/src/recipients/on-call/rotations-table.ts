@@ -6,6 +6,8 @@ import type { Queryable } from '../../platform/store/database.ts';
 export interface StoredRotation {
   readonly definition: Rotation;
   readonly owner: OwnerName | null;
+  /** The place in `people` from which turns are counted. */
+  readonly turnOffset: number;
   readonly events: readonly Span[];
   /** The events that could not be read, in words. */
   readonly skipped: readonly string[];
@@ -25,7 +27,7 @@ export async function selectRotations(
   ids: readonly string[] | null = null,
 ): Promise<StoredRotation[]> {
   const { rows } = await db.query<StoredRotation>(
-    `select definition, owner, events, skipped, error, is_public_only as "isPublicOnly",
+    `select definition, owner, turn_offset as "turnOffset", events, skipped, error, is_public_only as "isPublicOnly",
             array(select email from account
                    where strpos(lower(concat(r.definition, r.events)), '"' || email || '"') > 0
                    group by email having bool_and(removed_at is not null) order by email) as removed,
@@ -57,15 +59,16 @@ export async function upsertRotation(
     definition: rotation,
     owner,
     isPublicOnly,
-  }: Pick<StoredRotation, 'definition' | 'owner' | 'isPublicOnly'>,
+    turnOffset,
+  }: Pick<StoredRotation, 'definition' | 'owner' | 'isPublicOnly' | 'turnOffset'>,
 ): Promise<void> {
   await tx.query(
-    `insert into rotation as r (id, definition, owner, is_public_only) values ($1, $2, $3, $4)
-     on conflict (id) do update set definition = excluded.definition, owner = excluded.owner,
+    `insert into rotation as r (id, definition, owner, is_public_only, turn_offset) values ($1, $2, $3, $4, $5)
+     on conflict (id) do update set definition = excluded.definition, owner = excluded.owner, turn_offset = $5,
        events = case when r.definition -> 'ical' = excluded.definition -> 'ical'
                      then r.events else '[]' end,
        is_public_only = excluded.is_public_only, tried_at = null, error = null, skipped = '{}'`,
-    [rotation.id, rotation, owner, isPublicOnly],
+    [rotation.id, rotation, owner, isPublicOnly, turnOffset],
   );
 }
 

@@ -34,6 +34,7 @@ import {
   upsertRotation,
   type StoredRotation,
 } from './rotations-table.ts';
+import { findTurnOffset } from './schedule.ts';
 
 const MAX_OVERRIDES = 200;
 /** Stands for the path of a calendar's address, which is its credential. */
@@ -92,7 +93,7 @@ export async function writeRotation(
   tx: Queryable,
   rotation: Rotation,
   stored: StoredRotation | null,
-  owner: OwnerName | null,
+  { owner, nowMs }: { readonly owner: OwnerName | null; readonly nowMs: number },
   actor: Actor,
 ): Promise<void> {
   const [before, after] = [stored && digestOfState(stored.definition), digestOfState(rotation)];
@@ -100,7 +101,8 @@ export async function writeRotation(
   const isPublicOnly = rotation.ical !== undefined && !keepsReach && !(await isByAdmin(tx, actor));
   if (before === after && isPublicOnly === stored?.isPublicOnly) return;
   if (isPublicOnly) await requirePublic(rotation);
-  await upsertRotation(tx, { definition: rotation, owner, isPublicOnly });
+  const turnOffset = stored === null ? 0 : findTurnOffset(stored, rotation, nowMs);
+  await upsertRotation(tx, { definition: rotation, owner, isPublicOnly, turnOffset });
   const detail = auditedFields(
     ROTATION_KIND,
     stored && viewOf(stored.definition),

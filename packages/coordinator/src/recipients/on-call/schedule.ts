@@ -2,13 +2,15 @@
 import {
   findNextShift,
   isOffHours,
+  keepTurn,
   readRota,
   shiftsBetween,
+  withOffset,
   withoutPeople,
   type Rota,
   type Shift,
 } from '@trustmonitor/alerting';
-import { DAY_MS } from '@trustmonitor/protocol';
+import { DAY_MS, type Rotation } from '@trustmonitor/protocol';
 import { findPerson, type Person } from './people.ts';
 import type { StoredRotation } from './rotations-table.ts';
 
@@ -18,8 +20,20 @@ export const AHEAD_MS = 35 * DAY_MS;
 function rotaOf(rotation: StoredRotation): Rota {
   const { overrides, ...rota } = readRota(rotation.definition);
   const all = [...overrides, ...rotation.overrides];
-  return withoutPeople({ ...rota, events: rotation.events, overrides: all }, rotation.removed);
+  const turns = withOffset(rota.turns, rotation.turnOffset);
+  return withoutPeople(
+    { ...rota, turns, events: rotation.events, overrides: all },
+    rotation.removed,
+  );
 }
+
+/** The `turnOffset` that the rotation has with a new definition. */
+export const findTurnOffset = (
+  stored: StoredRotation,
+  definition: Rotation,
+  nowMs: number,
+): number =>
+  keepTurn(readRota(stored.definition).turns, readRota(definition).turns, stored.turnOffset, nowMs);
 
 export const shiftsOf = (rotation: StoredRotation, fromMs: number, untilMs: number): Shift[] =>
   shiftsBetween(rotaOf(rotation), fromMs, untilMs);

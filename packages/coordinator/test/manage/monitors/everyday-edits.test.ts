@@ -64,4 +64,9 @@ test('a file that hands a rotation over names both people', async () => {
   expect(await note(people.slice(1))).toEqual([
     'On call in primary changes at once, from ada@example.com to ben@example.com.',
   ]);
+  // Somebody who is put first does not take the present turn.
+  expect(await note(people)).toBeUndefined();
+  expect(await api.get('/v1/on-call')).toMatchObject({
+    data: [{ now: { people: [{ email: people[1] }] } }],
+  });
 });

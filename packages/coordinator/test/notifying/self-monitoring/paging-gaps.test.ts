@@ -99,7 +99,7 @@ test('the first alert that reaches nobody is notified, and its count ends with t
 test('a rotation is notified only if an alert would go to it, and not before the last day', async () => {
   const at = (days: number) => new Date(nowMs + days * 86_400_000);
   const definition = { id: 'later', timezone: 'UTC', ical: 'https://calendar.example/' };
-  await upsertRotation(database, { definition, owner: null, isPublicOnly: false });
+  await upsertRotation(database, { definition, owner: null, isPublicOnly: false, turnOffset: 0 });
   expect(await watchDetails()).toEqual([]);
   await addMonitors(['paged'], { alerts: [{ notify: 'rotation:later' }] });
   expect(await watch()).toMatchObject([

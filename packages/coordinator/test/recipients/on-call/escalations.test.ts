@@ -212,3 +212,29 @@ test('of two rotations with hours, only the one whose hours it is gets the alert
   const refused = await ada.post('/v1/rotations/nights/overrides', override);
   expect(refused.text).toContain('outside the hours');
 });
+
+test('all channels include later ones, but not those of other teams or of later steps', async () => {
+  const put = (path: string, body: object) => callOk(api, 'PUT', `/v1/${path}`, body);
+  const hook = (id: string) =>
+    put(`channels/${id}`, { id, type: 'webhook', url: `${receiver.url}/${id}` });
+  await hook('boss');
+  const spec = {
+    notify: ['channels:all', 'person:late@example.com'],
+    escalate: [{ after: '5m', notify: ['boss'] }],
+  };
+  await put('routing', spec);
+  await hook('added');
+  await hook('of-pay');
+  await put('teams/pay', { selector: { labels: { team: 'pay' } }, channels: ['of-pay'] });
+  const atOnce = async (labels: object) =>
+    (await ask(api, draft(labels))).body.recipients
+      .filter(({ afterMs }) => afterMs === 0)
+      .map(({ person, channel }) => person ?? channel);
+  expect(await atOnce({})).toEqual(['added', 'mail', 'late']);
+  expect(await atOnce({ team: 'pay' })).toEqual(['added', 'mail', 'of-pay', 'late']);
+  expect((await api.get<RoutingResource>('/v1/routing')).spec).toEqual(spec);
+  // The previous release skips the name that it does not know.
+  expect(await sql.rows(`select definition -> 'notify' as names from routing`)).toEqual([
+    { names: [...spec.notify, 'channels:all', 'mail'] },
+  ]);
+});

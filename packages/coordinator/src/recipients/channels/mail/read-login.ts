@@ -1,5 +1,5 @@
 /** Completes a login's settings with what the database knows: its server's refusals, and whether alerts use it. */
-import { channelsOf, type Channel } from '@trustmonitor/protocol';
+import { ALL_CHANNELS, channelsOf, type Channel } from '@trustmonitor/protocol';
 import { selectRouting } from '../../../messages/routing-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectLearnedLimits, selectUnnamedChannels } from './login-table.ts';
@@ -21,7 +21,7 @@ export async function readLogin(
 /** The email channels that only notices and the last fallback reach. */
 async function listAlertless(db: Queryable): Promise<string[]> {
   const tree = (await selectRouting(db)) ?? {};
-  if (tree.notify === undefined) return [];
   const routed = channelsOf(tree).map(({ channel }) => channel);
+  if (tree.notify === undefined || routed.includes(ALL_CHANNELS)) return [];
   return (await selectUnnamedChannels(db)).filter((id) => !routed.includes(id));
 }
