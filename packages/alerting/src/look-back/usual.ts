@@ -45,7 +45,7 @@ export const median = (values: readonly number[]): number =>
 const lowerMedian = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[(values.length - 1) >> 1] ?? 0;
 
-export const hasPassed = ({ result }: Check): boolean => result === 'up' || result === 'slow';
+const hasPassed = ({ result }: Check): boolean => result === 'up' || result === 'slow';
 
 export const isTimed = (check: Check): boolean => hasPassed(check) && check.latencyUs !== null;
 
