@@ -26,9 +26,13 @@ import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
 import { DeadMan } from './notifying/self-monitoring/dead-man.ts';
 import { DirectNotices } from './notifying/self-monitoring/notices/direct-notices.ts';
 import type { FiringNotice } from './notifying/self-monitoring/notices/notices.ts';
-import type { SelfCheckTimes } from './notifying/self-monitoring/self-check/self-check.ts';
+import {
+  SELF_CHECK_TIMES,
+  type SelfCheckTimes,
+} from './notifying/self-monitoring/self-check/self-check.ts';
 import {
   SelfMonitoring,
+  whyUnwritable,
   type SelfMonitoringDeps,
 } from './notifying/self-monitoring/self-monitoring.ts';
 import type { HeldPings } from './fleet/heartbeats/ping-intake.ts';
@@ -67,8 +71,8 @@ export interface Alerting {
   readonly onQueued: () => void;
   /** Whether an outage would be notified. Null without the self-check. */
   readonly own: SelfMonitoring | null;
-  /** Goes on in memory while nothing can be recorded. Null without the self-check. */
-  readonly stores: StoreSwitch | null;
+  /** Goes on in memory while nothing can be recorded. */
+  readonly stores: StoreSwitch;
   readonly trust: TrustScorer;
 }
 
@@ -85,15 +89,16 @@ export async function openAlerting(
   const { lasting } = deps;
   await orGiveUp(lasting.sent.restore(database, clock()), 'sent messages', common);
   await orGiveUp(recallAlerts(database, lasting.unstored, lasting.sent), 'alerts', common);
-  let watch: Pick<Alerting, 'own' | 'stores'> = { own: null, stores: null };
+  // The sender starts first, and the switch needs it.
+  let stores: StoreSwitch | null = null;
   const onAttempt = (attempt: Attempt): void => {
     const sent = { ...attempt, sentAtMs: clock() };
-    if (lasting.sent.note(sent)) watch.stores?.tellSent(sent);
+    if (lasting.sent.note(sent)) stores?.tellSent(sent);
   };
-  const isBehind = (): boolean => watch.stores?.isBehind ?? lasting.unstored.handovers.size > 0;
-  const [stores, wakeRouter] = [() => watch.stores, (): void => router.wake()];
-  const { chats, chatEditor } = createChats(common, stores, wakeRouter);
-  const dependencies = createAsker(common, deps, stores, wakeRouter);
+  const isBehind = (): boolean => stores?.isBehind ?? lasting.unstored.handovers.size > 0;
+  const [findStores, wakeRouter] = [() => stores, (): void => router.wake()];
+  const { chats, chatEditor } = createChats(common, findStores, wakeRouter);
+  const dependencies = createAsker(common, deps, findStores, wakeRouter);
   const overdue = createOverdue(common, { dependencies, chats }, () => answers.catchUp());
   const { outbox, answers } = await openOutbox(common, closing, chatEditor, {
     overdue,
@@ -107,7 +112,7 @@ export async function openAlerting(
   const onQueued = (): void => outbox.wake();
   const onRouted = (): void => {
     onQueued();
-    watch.stores?.readAlerts();
+    stores?.readAlerts();
     if (chats.isInUse) chatEditor.wake();
   };
   const router: AlertRouter = new AlertRouter({
@@ -122,13 +127,9 @@ export async function openAlerting(
     clock,
     log,
   });
-  if (times !== null)
-    watch = await openWatch(
-      common,
-      config,
-      { ...deps, direct, answers, router, dependencies, onQueued },
-      times,
-    );
+  const parts = { ...deps, direct, answers, router, dependencies, onQueued };
+  const watch = await openWatch(common, config, parts, times);
+  stores = watch.stores;
   const trust = await launch(new TrustScorer(common), closing);
   return { router, outbox, chats, chatEditor, dependencies, direct, onQueued, ...watch, trust };
 }
@@ -219,7 +220,7 @@ async function openWatch(
     Pick<Alerting, 'direct' | 'router' | 'dependencies' | 'onQueued'> & {
       readonly answers: Answers;
     },
-  times: SelfCheckTimes,
+  times: SelfCheckTimes | null,
 ): Promise<Pick<Alerting, 'own' | 'stores'>> {
   const { pool, network, me, clock } = common;
   const shared = {
@@ -229,11 +230,13 @@ async function openWatch(
     findCongestion: () => pool.findCongestion('notifying'),
     name: me.name,
   };
-  const own: SelfMonitoring = new SelfMonitoring(
-    { ...shared, memory: () => stores, inMemory: deps.lasting.unstored.watched },
-    times,
-    config.watchedDisk,
-  );
+  const own: SelfMonitoring | null =
+    times &&
+    new SelfMonitoring(
+      { ...shared, memory: () => stores, inMemory: deps.lasting.unstored.watched },
+      times,
+      config.watchedDisk,
+    );
   const stores = new StoreSwitch(
     {
       ...shared,
@@ -244,7 +247,7 @@ async function openWatch(
       links: linksOf(config),
       isWritable: () => deps.loop().canWrite,
       findObstacle() {
-        const why = own.whyUnrecorded;
+        const why = own ? own.whyUnrecorded : whyUnwritable(deps.loop());
         if (why !== null) return { why, monitors: null };
         const monitors = deps.loop().refusedMonitors;
         return monitors.size === 0 ? null : { why: 'the database refuses its checks', monitors };
@@ -257,7 +260,7 @@ async function openWatch(
       },
     },
     await readSnapshot(common.database, clock()),
-    times.tickMs,
+    (times ?? SELF_CHECK_TIMES).tickMs,
   );
   return { own, stores };
 }

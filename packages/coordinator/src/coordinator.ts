@@ -160,14 +160,14 @@ async function start(
       ...fleet.keepalives,
       onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
       onOverdue: (probes) => loop.offerOverdue(probes),
-      onUnrecordedVotes: (keepalive) => stores?.takeVotes(keepalive),
+      onUnrecordedVotes: (keepalive) => stores.takeVotes(keepalive),
     }),
   );
   await startLoop(closing);
   const rolling = { database, thread, retention, calm, ownedShards: () => loop.ownedShards };
   await launch(new Roller({ ...rolling, lagMs, clock, settled, log }), closing);
   await launch(alerting.dependencies, closing);
-  if (stores !== null) await launch(stores, closing);
+  await launch(stores, closing);
   own?.start(closing);
   openDeadMan(common, config, closing, { loop, own });
 
@@ -192,7 +192,7 @@ async function openListeners(
   const causes = await launch(analyser, closing);
   return {
     onAlert: () => router.wake(),
-    onShardTaken: () => stores?.tellShards(),
+    onShardTaken: () => stores.tellShards(),
     onCommitted: (written) => {
       announceChanges(calm, written);
       newest.note(written.results, clock());

@@ -87,7 +87,7 @@ export async function serve(
     borrowed,
     lastResort,
     selfCheck: running.alerting.own?.check ?? null,
-    alertsInMemory: running.alerting.stores?.alerts ?? null,
+    alertsInMemory: running.alerting.stores.alerts,
     metrics,
     gateStats,
     settings: config,

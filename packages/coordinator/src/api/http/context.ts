@@ -71,7 +71,7 @@ export interface ApiContext extends CalmDeps {
   readonly findConnectionFault: () => Promise<string | null>;
   /** Null in tests that run without it. */
   readonly selfCheck: Pick<SelfCheck, 'health'> | null;
-  readonly alertsInMemory: MemoryAlerts | null;
+  readonly alertsInMemory: MemoryAlerts;
   /** The baselines of monitors. */
   readonly anomalies: Pick<AnomalyDetector, 'usualOf' | 'usualFormOf'>;
   readonly metrics: Pick<Metrics, 'text' | 'probesOf'>;

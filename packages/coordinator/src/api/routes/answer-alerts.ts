@@ -43,7 +43,7 @@ const REFUSALS = {
 };
 
 export function openAlertStores({ database, alertsInMemory: memory }: ApiContext) {
-  return { stored: storedAlerts(database, async () => memory?.catchUp()), memory };
+  return { stored: storedAlerts(database, () => memory.catchUp()), memory };
 }
 
 type Request = Pick<FastifyRequest, 'token' | 'actor'> & { readonly params: { id: string } };

@@ -9,7 +9,7 @@ export interface MemoryAlertStore extends AlertStore {
 
 export interface AlertStores<Memory = MemoryAlertStore> {
   readonly stored: AlertStore;
-  /** Null without the self-check. */
+  /** Null while the coordinator starts. */
   readonly memory: Memory | null;
 }
 

@@ -23,6 +23,9 @@ export type SelfMonitoringDeps = Omit<SelfCheckDeps, 'shortages' | 'countFullDis
     readonly keyRings: KeyRings;
   };
 
+export const whyUnwritable = (loop: ReturnType<SelfCheckDeps['loop']>): string | null =>
+  loop.isDatabaseUnavailable || !loop.isFresh ? 'the database cannot be written' : null;
+
 export class SelfMonitoring implements OwnState {
   readonly check: SelfCheck;
   readonly #deps: SelfMonitoringDeps;
@@ -80,8 +83,7 @@ export class SelfMonitoring implements OwnState {
   }
 
   get isUnwritable(): boolean {
-    const { isDatabaseUnavailable, isFresh } = this.#deps.loop();
-    return isDatabaseUnavailable || !isFresh;
+    return whyUnwritable(this.#deps.loop()) !== null;
   }
 
   get isOutboxUnwritable(): boolean {
@@ -134,8 +136,8 @@ export class SelfMonitoring implements OwnState {
    * notice a database that is full too.
    */
   get whyUnrecorded(): string | null {
-    if (this.isUnwritable) return 'the database cannot be written';
-    return this.check.isBlocked && this.#countFullDisks() > 0 ? 'a disk is full' : null;
+    const isFull = this.check.isBlocked && this.#countFullDisks() > 0;
+    return whyUnwritable(this.#deps.loop()) ?? (isFull ? 'a disk is full' : null);
   }
 
   #countFullDisks(): number {

@@ -59,7 +59,7 @@ export function alertRoutes(app: Router, context: ApiContext): void {
         return loadAlertPage(stores.stored, query).then((page) =>
           withOutageLengths(context.database, page, query.atMs),
         );
-      if (stores.memory?.isRouting) return loadAlertPage(stores.memory, query);
+      if (stores.memory.isRouting) return loadAlertPage(stores.memory, query);
       return inEitherStore(stores, [], (store) => loadAlertPage(store, query));
     },
   });
@@ -120,7 +120,7 @@ export function firingAlertRoutes(app: Router, { alertsInMemory: memory }: ApiCo
     response: { 200: PageOf(FiringAlert) },
     async handler(request) {
       const reach = reachIn(request);
-      const known = memory === null ? [] : await keepWithin(memory, await memory.list(), reach);
+      const known = await keepWithin(memory, await memory.list(), reach);
       const all = known.filter(isOpen).flatMap((alert) => {
         const { id, facts, message, ack } = alert;
         const [kind, { summary, since }] = [findRecord(alert), message];
