@@ -1,7 +1,9 @@
 /** The top of the monitor page: the figures of its period, and their course. */
 import {
   DAY_MS,
+  findKeyExchange,
   findMark,
+  isPostQuantum,
   isProbed,
   type IncidentResource,
   type MonitorPeriod,
@@ -38,6 +40,7 @@ export function MonitorSummary({ monitor, shown, incidents, round }: SummaryProp
   const usual = splits.find(([one]) => one === 'regions' || shown.from >= shown.checksKeptFrom);
   const split = (splits.find(([one]) => one === asked) ?? usual)?.[0] ?? null;
   const expiry = round?.results.flatMap(({ result }) => result.response?.certificates[0] ?? [])[0];
+  const keyExchange = round?.results.flatMap(({ result }) => findKeyExchange(result) ?? [])[0];
   return (
     <section className="section summary" aria-label="Summary">
       <div className="summary-head">
@@ -51,7 +54,9 @@ export function MonitorSummary({ monitor, shown, incidents, round }: SummaryProp
             </Figure>
           )}
           {incidents !== null && <Incidents {...incidents} />}
-          {expiry !== undefined && <Certificate expiry={expiry.notAfter} />}
+          {expiry !== undefined && (
+            <Certificate expiry={expiry.notAfter} keyExchange={keyExchange} />
+          )}
         </dl>
         {splits.length > (usual === undefined ? 0 : 1) && (
           <Choice<string>
@@ -117,11 +122,22 @@ function Incidents({ all, hasMore }: PeriodIncidents) {
   );
 }
 
-function Certificate({ expiry }: { readonly expiry: string }) {
+interface CertificateProps {
+  readonly expiry: string;
+  readonly keyExchange: string | undefined;
+}
+
+function Certificate({ expiry, keyExchange }: CertificateProps) {
   const days = Math.floor((Date.parse(expiry) - useNow(60_000)) / DAY_MS);
   return (
     <Figure name="Certificate" value={days < 0 ? 'expired' : plural(days, 'day')}>
       until <Moment at={expiry} show="day" />
+      {keyExchange !== undefined && (
+        <>
+          <br />
+          {keyExchange}, {isPostQuantum(keyExchange) ? '' : 'not '}post-quantum
+        </>
+      )}
     </Figure>
   );
 }
