@@ -8,7 +8,7 @@ import type { KindOfAlert } from '../../packages/coordinator/src/notifying/alert
 import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { ROUTES, type Route } from './holds/configure.ts';
 import { judge } from './holds/judge.ts';
-import { drawBatching, KEPT_SEEDS, playMix } from './holds/mix.ts';
+import { drawBatching, drawSetup, KEPT_SEEDS, playMix } from './holds/mix.ts';
 import { MOVES } from './holds/moves.ts';
 import { MINUTE } from './holds/people.ts';
 import { World } from './holds/world.ts';
@@ -125,19 +125,18 @@ test.for(Object.entries(KINDS))('each hold of an alert of the kind %s', ([, fact
   expect(listBreaches(scenes.map((scene) => ({ ...scene, facts })))).toEqual([]);
 });
 
-const mix = (seed: number): string[] =>
-  judge(playMix(seed, new World(router, drawBatching(seed)))).map(
+const mix = (seed: number, draw = drawBatching): string[] =>
+  judge(playMix(seed, new World(router, draw(seed)))).map(
     (breach) => `${breach} with seed ${seed}`,
   );
 
 test('random mixes, with edits and restarts during the outage', { timeout: 900_000 }, () => {
-  const seeds = listSeeds(
-    isLongRun ? 3_000 : 100,
-    [
-      995, 1_251, 2_488, 2_634, 2_799, 50_648, 51_089, 52_326, 52_505, 52_756, 87_619_224,
-      87_619_571,
-    ],
-  );
+  const seeds = listSeeds(isLongRun ? 3_000 : 100, [222, 362, 439, 596]);
+  expect(seeds.flatMap((seed) => mix(seed, drawSetup))).toEqual([]);
+});
+
+test('the mixes without rare moves that have found a fault', () => {
+  const seeds = [995, 1_251, 2_488, 2_634, 2_799, 50_648, 51_089, 52_326, 52_505, 52_756, 87_619_224, 87_619_571];
   expect([...seeds, ...KEPT_SEEDS].flatMap((seed) => mix(seed))).toEqual([]);
 });
 
@@ -158,6 +157,8 @@ test(
     const heard = world.end().moments.flatMap(({ messages }) => messages);
     const texts = heard.filter(({ inbox, isSummary }) => inbox === 'ada-text' && !isSummary);
     expect(texts.map(({ says }) => says)).toEqual(['down', 'up']);
+    const events = heard.filter(({ inbox, isSummary }) => inbox === 'pager' && !isSummary);
+    expect(events.map(({ says }) => says)).toEqual(['down', 'up']);
   },
 );
 
@@ -199,6 +200,10 @@ test.for([
   ['the quiet hours of a composite hold no step of its members', 667],
   ['an outage whose page is held explains no symptom', 742],
   ['an acknowledged episode that gets worse rings the pager', 1_143],
+  ['an acknowledged episode pages nobody when its flapping and its silence have ended', 87_618_525],
+  ['the author of an acknowledgement is not told who has it', 87_619_074],
+  ['a pager hears of an acknowledgement after an outage that lasted', 87_620_310],
+  ['a person who has answered for all members knows of their composite', 87_621_304],
 ] as const)('%s', ([, seed]) => {
   expect(mix(seed)).toEqual([]);
 });

@@ -43,6 +43,20 @@ const FAULTS: Fault[] = [
   ['a group’s page ends with its first member', 'routing/notifications/withdraw.ts', 'if (heir !== undefined) passOn(turn, heir, page);', '', 'one of two outages ends while their page waits', 'woken late'],
   ['deploys count towards flapping', 'routing/turn/flapping-alerts.ts', 'isAnnounced ? {', 'false ? {', 'an outage after three deploys', 'not flapping'],
   ['nobody hears that an acknowledged outage has grown', 'routing/holds/suppression.ts', 'joined?.openedAtMs ?? Infinity', 'Infinity', 'what was acknowledged by day grows at night', 'growth not told'],
+  ['a silence holds a recovery', 'routing/holds/stages.ts', 'alert.over === null ? suppressAlert(alert, context) : null', 'suppressAlert(alert, context)', 'an outage ends in its silence', 'late end'],
+  ['one silenced monitor holds an alert of several', 'routing/holds/stages.ts', 'each.includes(null)', 'each.every((one) => one === null)', 'one monitor of a budget is silenced', 'nobody woken'],
+  ['an unknown dependency covers a new outage', 'routing/grouping/observed.ts', 'sight.atMs) return false;', 'sight.atMs) return true;', 'a dependency is out of sight', 'nobody woken'],
+  ['a dependency whose pager fails still covers', 'routing/holds/inhibition.ts', 'if (config.failingChannels?.includes(channel) === true) return false;', '', 'the pager of a dependency fails', 'nobody woken'],
+  ['a dependency that fails in one region covers an outage in two', 'routing/holds/causes.ts', 'regions.every((region)', 'regions.some((region)', 'a dependency fails in fewer regions', 'nobody woken'],
+  ['a member with its own alerts only warns', 'routing/holds/spares.ts', 'own !== null ||', '', 'a member has its own alerts', 'woken late'],
+  ['an episode’s acknowledgement covers a worse outage', 'routing/turn/episode.ts', 'isWorse(outage.facts.severity, acknowledged.severity)', 'isWorse(acknowledged.severity, outage.facts.severity)', 'an acknowledged crash loop gets worse', 'not escalated'],
+  ['an outage that lasts calls again', 'routing/turn/episode.ts', '!isAnswered && config.channels.get(channel)?.isCall !== true', '!isAnswered', 'a crash loop ends with an outage that lasts', 'woken too often: ada-call'],
+  ['quiet hours hold an outage of their `minSeverity`', 'routing/holds/suppression.ts', '!isWorse(minSeverity, severity)', 'isWorse(severity, minSeverity)', 'quiet hours let a critical outage pass', 'woken late'],
+  ['`continue` is ignored', 'routing/receivers/match-routes.ts', 'if (child.continue !== true) break;', 'break;', 'nobody answers', 'woken late'],
+  ['a pager keeps the alert about flapping open', 'routing/notifications/enqueue.ts', "kind === 'incident' && perGroup === undefined", 'false', 'a crash loop ends with an outage that lasts', 'left open'],
+  ['a pager gets each member of a group', 'routing/holds/deduplicate.ts', '!getsGroupAsOne(receiver, context.config)', 'isPager(receiver, context.config)', 'a host recovers site by site', 'woken too often: pager'],
+  ['a pager hears of no member that joins', 'routing/notifications/group-news.ts', 'atPager || (perGroup && !isCall)', 'perGroup && !isCall', 'three follow the one that nobody answers', 'not at the pager'],
+  ['a pager’s incident is passed on without its key', 'routing/notifications/pager-keys.ts', 'knownAs: receiver.knownAs ?? alert.facts.key', 'knownAs: undefined', 'the first site of a host recovers, and the rest are acknowledged', 'no end: pager'],
 ];
 
 async function plant(file: string, from: string, to: string): Promise<Router> {

@@ -24,6 +24,21 @@ const ignoring = (changes: Partial<RoutingConfig>): Router => ({
   route: (state, moment, config) => router.route(state, moment, { ...config, ...changes }),
 });
 
+function sendingEndsLate(): Router {
+  let held: { readonly send: Send; readonly atMs: number }[] = [];
+  return {
+    ...router,
+    route(...given) {
+      const [routed, { atMs }] = [router.route(...given), given[1]];
+      for (const send of routed.sends)
+        held.push({ send, atMs: atMs + (send.items[0]?.step === 'resolved' ? 60_000 : 0) });
+      const sends = held.filter((one) => one.atMs <= atMs).map(({ send }) => send);
+      held = held.filter((one) => one.atMs > atMs);
+      return { ...routed, sends };
+    },
+  };
+}
+
 const repeat = <T>(one: T, length: number): T[] => Array.from({ length }, () => one);
 
 test.for<[string, Router, Name, string]>([
@@ -82,6 +97,19 @@ test.for<[string, Router, Name, string]>([
     withSends((send) => (send.items[0]?.step === 'resolved' ? [] : [send])),
     'nobody answers',
     'no end: ada-text',
+  ],
+  ['sends each recovery a minute late', sendingEndsLate(), 'a host recovers site by site', 'late end: ada-text'],
+  [
+    'calls once more',
+    withSends((send) => repeat(send, send.items[0]?.step === 'escalated' ? 2 : 1)),
+    'a crash loop',
+    'woken too often: ada-call',
+  ],
+  [
+    'never calls',
+    withSends((send) => (send.channel.endsWith('-call') ? [] : [send])),
+    'nobody answers',
+    'not reached: ada-call',
   ],
   [
     'sends only to the chat',

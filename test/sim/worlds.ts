@@ -1,6 +1,6 @@
 /** Plays each simulated world with two routers, which must agree in every turn. */
 import { expect } from 'vitest';
-import { drawBatching, playMix } from './holds/mix.ts';
+import { drawSetup, playMix } from './holds/mix.ts';
 import { MINUTE } from './holds/people.ts';
 import { playClients } from './holds/clients.ts';
 import { DAYS } from './holds/days.ts';
@@ -10,7 +10,7 @@ import { drawNight } from './night/draw.ts';
 import { liveNight } from './night/live.ts';
 
 export const WORLDS: Record<string, (seed: number, by: Router) => unknown> = {
-  holds: (seed, by) => playMix(seed, new World(by, drawBatching(seed))),
+  holds: (seed, by) => playMix(seed, new World(by, drawSetup(seed))),
   clients: (seed, by) => playClients(seed, by),
   hours: (seed, by) =>
     playMix(seed, new World(by, { day: new Rng(seed, 'day').pick(Object.values(DAYS)) })),

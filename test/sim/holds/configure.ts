@@ -1,11 +1,11 @@
 /** The settings that a coordinator would load for a world's targets. */
-import type { AlertFacts, RoutingConfig, Subject } from '@trustmonitor/alerting';
+import type { AlertFacts, ChannelFacts, RoutingConfig, Subject } from '@trustmonitor/alerting';
 import type { Target } from './night.ts';
-import { CHANNELS, listCallees, RULES } from './people.ts';
+import { CHANNELS, listCallees, RULES, WEBHOOK } from './people.ts';
 import type { Setup } from './setup.ts';
 
 export const ROUTES = ['wakes', 'rings', 'chats', 'missing'] as const;
-export type Route = (typeof ROUTES)[number];
+export type Route = keyof typeof RULES;
 
 export interface Watched extends Target {
   route: Route;
@@ -16,35 +16,47 @@ export interface Watched extends Target {
   silencedUntilMs?: number;
   planned?: boolean;
   isQuiet?: boolean;
+  /** Its quiet hours let a critical alert pass. */
+  isQuietBelowCritical?: boolean;
 }
 
 interface Now {
   readonly edits: number;
   readonly shift: number;
+  readonly failing: readonly string[];
   readonly ackEndsMs: ReadonlyMap<string, number>;
 }
 
 const QUIET = { quietHours: { from: '00:00', to: '05:00', timezone: 'UTC' } };
+const BELOW_CRITICAL = { quietHours: { ...QUIET.quietHours, minSeverity: 'critical' } } as const;
+const OWN_ALERTS = [{ notify: 'rotation:primary', afterMs: 0, remindEveryMs: null, onResolve: true }];
 const ALWAYS = { fromMs: 0, untilMs: Date.parse('2080-01-01T00:00:00Z') };
 
-export const select = ({ id, client, team, route, isQuiet }: Watched) => ({
+export const select = ({ id, client, team, route, isQuiet, isQuietBelowCritical }: Watched) => ({
   id,
   group: client ?? null,
-  labels: { route, quiet: String(isQuiet) },
+  labels: { route, quiet: isQuiet ? 'all' : isQuietBelowCritical ? 'some' : 'no' },
   teams: [team],
 });
 
 export function configure(
   targets: ReadonlyMap<string, Watched>,
   { day, batching, clients = new Map() }: Setup,
-  { edits, shift, ackEndsMs }: Now,
+  { edits, shift, ackEndsMs, failing }: Now,
 ): RoutingConfig {
   const all = [...targets.values()];
   const having = (flag: keyof Watched) =>
     all.filter((one) => one[flag] === true).map(({ id }) => id);
-  const routes = ROUTES.flatMap((route) => [
-    { match: { labels: { route, quiet: 'true' } }, ...RULES[route], ...QUIET },
-    { match: { labels: { route } }, ...RULES[route] },
+  const routes = Object.entries(RULES).flatMap(([route, rule]) => [
+    { match: { labels: { route, quiet: 'all' } }, ...rule, ...QUIET },
+    { match: { labels: { route, quiet: 'some' } }, ...rule, ...BELOW_CRITICAL },
+    // A route that continues takes nothing away from the next.
+    { match: { labels: { route } }, notify: [], continue: true },
+    { match: { labels: { route } }, ...rule },
+  ]);
+  const channels = [...CHANNELS].map(([id, one]): [string, ChannelFacts] => [
+    id,
+    one.isPersonal && failing.includes(id) ? { ...one, isFailing: true } : one,
   ]);
   const describe = (one: Watched): Subject => ({
     revision: '',
@@ -52,7 +64,7 @@ export function configure(
     monitor: select(one),
     dependsOn: one.needs,
     settleMs: 65_000,
-    alerts: null,
+    alerts: one.hasOwnAlerts ? OWN_ALERTS : null,
     rule: one.members.length === 0 ? null : { members: [...one.members], downWhen: 'all' },
   });
   return {
@@ -64,7 +76,8 @@ export function configure(
       ...(day && { timezone: day.rule.timezone }),
       routes: day ? [{ hours: day.rule.hours, ...RULES.chats }, ...routes] : routes,
     },
-    channels: new Map([...CHANNELS, ...clients]),
+    channels: new Map([...channels, WEBHOOK, ...clients]),
+    failingChannels: failing,
     callees: listCallees(shift),
     ackEndsMs,
     subjects: new Map(all.map((one) => [one.id, describe(one)])),
@@ -78,9 +91,9 @@ export function configure(
       .filter((one) => one.members.length > 0 && !one.isUnobserved)
       .map((one) => ({
         monitor: select(one),
-        alerts: null,
+        alerts: describe(one).alerts,
         members: new Set(one.members),
-        failingChannels: [],
+        failingChannels: failing,
       })),
     silences: all.flatMap(({ id, silencedUntilMs: untilMs }) =>
       untilMs === undefined

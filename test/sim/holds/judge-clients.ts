@@ -1,12 +1,15 @@
 /** Judges what the clients' inboxes got in a night, by the truth alone. */
-import { keepsSilences, tellsTheEnd } from './judge.ts';
+import { CLIENTS } from './clients.ts';
+import { tellsTheEnd } from './judge-ends.ts';
+import { closesThePager } from './judge-pager.ts';
+import { keepsSilences } from './judge.ts';
 import { PATIENCE_MS, type Night, type Target } from './night.ts';
 import { readInbox } from './people.ts';
 
 export function judgeClients(night: Night): string[] {
   const moments = night.moments.map((one) => ({
     ...one,
-    messages: one.toClients.flatMap(readInbox),
+    messages: one.toClients.flatMap((send) => readInbox(send, CLIENTS)),
   }));
   const theirs = { ...night, moments };
   return [
@@ -15,6 +18,7 @@ export function judgeClients(night: Night): string[] {
       ...tellsEachOutage(theirs),
       ...keepsSilences(theirs),
       ...tellsTheEnd(theirs),
+      ...closesThePager(theirs),
     ]),
   ];
 }

@@ -1,11 +1,6 @@
 /** The judge's rules on who is owed a page, and when. A page that cannot be sent yet is put off, and never forgiven. */
 import { isKnown, isSpare } from './known.ts';
-import { find, isWaking, PATIENCE_MS, type Moment, type Night, type Target } from './night.ts';
-
-/** For a check of its dependencies. */
-const AT_ONCE_MS = 30_000;
-/** What has just recovered may still explain another outage. */
-const SETTLE_MS = 3 * 60_000;
+import { AT_ONCE_MS, find, isWaking, PATIENCE_MS, RecentOutages, SETTLE_MS, type Moment, type Night, type Target } from './night.ts';
 
 /** How long each episode has been down in all, while a page was owed and the server was there. */
 class Waits {
@@ -36,6 +31,8 @@ class Wakings {
   readonly #answered = new Set<string | undefined>();
   readonly #muted = new Set<string | undefined>();
   readonly #owed = new Set<string | undefined>();
+  readonly #paged = new Set<string | undefined>();
+  #failing: readonly string[] = [];
 
   note(moment: Moment): void {
     for (const { down, ack, isMuted } of moment.targets.filter((one) => one.down)) {
@@ -45,7 +42,10 @@ class Wakings {
       if (isMuted) this.#muted.add(episode);
       else if (this.#muted.delete(episode)) this.#owed.add(episode);
     }
-    for (const { names, person } of moment.messages.filter(isWaking)) {
+    this.#failing = moment.failing;
+    for (const { names, person, by, inbox } of moment.messages.filter(isWaking)) {
+      if (by === 'pager') for (const id of names) this.#paged.add(find(moment, id)?.down?.episode);
+      if (moment.failing.includes(inbox)) continue;
       for (const episode of person ? names.map((id) => find(moment, id)?.down?.episode) : []) {
         this.#people.set(episode, (this.#people.get(episode) ?? new Set<string>()).add(person!));
         this.#owed.delete(episode);
@@ -55,6 +55,12 @@ class Wakings {
 
   list({ down }: Target): string[] {
     return [...(this.#people.get(down?.episode) ?? [])];
+  }
+
+  /** Whether it has rung a pager that works, and no route of its own wakes a person. */
+  ringsPager({ down, toWake, inboxes }: Target): boolean {
+    const isOnlyWay = toWake === 0 && inboxes?.has('pager') === true;
+    return isOnlyWay && this.#paged.has(down?.episode) && !this.#failing.includes('pager');
   }
 
   /** Its silence has ended, and nobody has been woken since. */
@@ -74,17 +80,17 @@ function* wakesPunctually({ moments, stepMs, batchMs }: Night, count: number, br
   // Outages that only fail together cannot stand for each other before one has paged.
   let isUntouched = true;
   const limitMs = AT_ONCE_MS + (count - 1) * stepMs + batchMs;
-  const [waits, wakings, downAtMs] = [new Waits(), new Wakings(), new Map<string, number>()];
+  const [waits, wakings, recent] = [new Waits(), new Wakings(), new RecentOutages()];
   for (const moment of moments) {
-    const { atMs, targets } = moment;
+    const { targets } = moment;
     waits.begin(moment);
-    for (const { id, down } of targets) if (down) downAtMs.set(id, atMs);
+    recent.note(moment);
     isUntouched &&= targets.every(
       ({ ack, needs, members }) => !ack && needs.length + members.length === 0,
     );
     for (const one of targets) {
       const isAlone =
-        isUntouched || [...downAtMs].every(([id, ms]) => id === one.id || atMs - ms > SETTLE_MS);
+        isUntouched || recent.isAlone(one, targets);
       const isPlain = !one.isFlapping && !one.isWarning && !isSpare(one, targets);
       const isHeard = wakings.list(one).length >= count && !wakings.isResumed(one);
       if (!isAskedFor(one) || one.toWake! < count || !isAlone || !isPlain || isHeard)
@@ -111,8 +117,10 @@ function* wakesEnough({ moments, stepMs, batchMs }: Night, count: number, breach
     // A silence only puts the page off.
     for (const one of targets.filter(({ down, isMuted }) => down && !isMuted)) {
       // A dependency may wake the first person, and its dependent the second.
-      const isHeard = (chain: readonly Target[]): boolean =>
-        new Set(chain.flatMap((each) => wakings.list(each))).size >= count;
+      const isHeard = (chain: readonly Target[], covers: boolean): boolean => {
+        const byPager = covers && chain.some((each) => wakings.ringsPager(each)) ? ['pager'] : [];
+        return new Set([...chain.flatMap((each) => wakings.list(each)), ...byPager]).size >= count;
+      };
       const isOwed =
         countToWake(one, targets) >= count && !one.isUnobserved && !isSpare(one, targets);
       if (!isOwed || isKnown(one, targets, isHeard, linked)) waits.reset(one.down!.episode);
@@ -181,8 +189,11 @@ export function* keepsSteps({ moments, stepMs, callMs }: Night) {
   const [muted, wasMuted] = [new Set<string>(), new Set<string>()];
   /** The episodes that have reached the second person, and the inboxes that each has reached. */
   const reached = new Set<string | undefined>();
+  /** A person whose texts fail is called at once. */
+  const failed = new Set<string>();
   for (const [i, moment] of moments.entries()) {
     const { atMs, targets, messages, onCall } = moment;
+    for (const inbox of moment.failing) failed.add(inbox);
     const lastAtMs = moments[i - 1]?.atMs ?? atMs;
     // The target with which a fault began may have recovered by now.
     const episodes = targets.flatMap(({ down }) => (down ? [down.episode, ...down.faults] : []));
@@ -201,7 +212,7 @@ export function* keepsSteps({ moments, stepMs, callMs }: Night) {
       if (person === undefined || isSummary || saysWhoHasIt) continue;
       const [episode, ...others] = names.map((id) => find(moment, id)?.down?.episode);
       const isSecond = person !== onCall;
-      const dueMs = (isSecond ? stepMs : 0) + (by === 'call' ? callMs : 0);
+      const dueMs = (isSecond ? stepMs : 0) + (by === 'call' && !failed.has(`${person}-text`) ? callMs : 0);
       const isRepeat = reached.has(episode) || reached.has(`${inbox} ${episode}`);
       if (!isRepeat && atMs - (startsMs.get(episode) ?? -Infinity) < dueMs)
         yield `woken early: ${inbox} for ${key}`;

@@ -1,7 +1,7 @@
 /** A random night, with edits and restarts during the outage. */
 import { Rng } from '../kernel/rng.ts';
 import { ROUTES } from './configure.ts';
-import { DISTURBANCES, EDITS, MOVES, SPELLS } from './moves.ts';
+import { DISTURBANCES, EDITS, MOVES, RARE_MOVES, SPELLS } from './moves.ts';
 import type { Night } from './night.ts';
 import { MINUTE } from './people.ts';
 import type { Setup } from './setup.ts';
@@ -20,6 +20,12 @@ export function drawBatching(seed: number): Setup {
   return { batching: { groupWaitMs: rng.pick([0, 30_000, 2 * MINUTE]), groupIntervalMs: 10_000 } };
 }
 
+/** Every other night also has the rare moves. */
+export const drawSetup = (seed: number): Setup => ({
+  ...drawBatching(seed),
+  hasRareMoves: new Rng(seed, 'setup').chance(1 / 2),
+});
+
 export function playMix(seed: number, world: World): Night {
   const [rng, other] = [new Rng(seed, 'holds'), new Rng(seed, 'disturbances')];
   const spells = new Rng(seed, 'spells');
@@ -27,7 +33,12 @@ export function playMix(seed: number, world: World): Night {
   const plays = Array.from({ length: rng.between(3, 6) }, () =>
     MOVES[rng.pick(Object.keys(MOVES))]!(world, rng.pick(world.ids), rng.pick(ROUTES)),
   );
+  const rare = new Rng(seed, 'rare moves');
+  const rarePlays = Array.from({ length: world.hasRareMoves ? rare.between(1, 2) : 0 }, () =>
+    rare.pick(Object.values(RARE_MOVES))(world, rare.chance(0.6) ? 'shop' : rare.pick(world.ids), rare.pick(ROUTES)),
+  );
   for (let i = 0; i < 20; i++) {
+    for (const play of rarePlays) if (rare.chance(i < 2 ? 0.5 : 0.08)) play[i < 2 || rare.chance(0.5) ? 'start' : 'stop']?.();
     if (i === 2) world.fail('shop');
     else if (rng.chance(0.5)) rng.pick(plays)[rng.chance(0.75) ? 'start' : 'stop']?.();
     else rng.pick(EDITS)(world, rng.pick(world.ids), rng.pick(ROUTES));

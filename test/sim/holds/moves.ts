@@ -16,7 +16,7 @@ export type Move = (world: World, id: string, route: Route) => Play;
 const NOTHING: Play = { start: () => undefined };
 
 const toggle =
-  (flag: 'planned' | 'isQuiet' | 'isUnobserved' | 'isDrained'): Move =>
+  (flag: 'planned' | 'isQuiet' | 'isUnobserved' | 'isDrained' | 'isQuietBelowCritical' | 'hasOwnAlerts'): Move =>
   (world, id) => ({
     start: () => world.edit(id, { [flag]: true }),
     stop: () => world.edit(id, { [flag]: false }),
@@ -94,6 +94,43 @@ export const MOVES: Readonly<Record<string, Move>> = {
     if (!isPlain(world, id) || isMember(world, id)) return NOTHING;
     world.edit(id, { facts: { verdict: 'partial', regionsDown: [`near-${id}`] } });
     return toggle('isDrained')(world, id, route);
+  },
+};
+
+const breakInbox =
+  (inbox: string): Move =>
+  (world) => ({
+    start: () => world.breakInbox(inbox, true),
+    stop: () => world.breakInbox(inbox, false),
+  });
+
+/** Failing channels, and the settings that few people use. */
+export const RARE_MOVES: Readonly<Record<string, Move>> = {
+  'failing texts': breakInbox('ada-text'),
+  'dependency with a failing pager': (world, id) => {
+    const { other, start } = MOVES['dependency']!(world, id, 'pages') as Required<Play>;
+    const pager = breakInbox('pager')(world, id, 'pages');
+    return { ...pager, other, start: () => (pager.start(), start()) };
+  },
+  'dependency with a pager': (world, id) => MOVES['dependency']!(world, id, 'pages'),
+  'quiet hours below critical': toggle('isQuietBelowCritical'),
+  'own alerts': toggle('hasOwnAlerts'),
+  'spare with its own alerts'(world, id, route) {
+    MOVES['spare']!(world, id, route);
+    return toggle('hasOwnAlerts')(world, id, route);
+  },
+  'regional dependency'(world, id, route) {
+    if (!isPlain(world, id) || isMember(world, id)) return NOTHING;
+    const play = MOVES['dependency']!(world, id, route === 'wakes' ? 'pages' : route);
+    world.edit(play.other!, { facts: PARTIAL });
+    world.edit(id, { facts: { ...PARTIAL, regionsDown: route === 'rings' ? ['eu'] : ['eu', 'us'] } });
+    return play;
+  },
+  'alert of several'(world, id, route) {
+    if (!isPlain(world, id) || isMember(world, id) || world.get(id).needs.length > 0) return NOTHING;
+    const about = ['left', 'right'].map((name) => addOther(world, name, route).other);
+    world.edit(id, { about, facts: { kind: 'slo', verdict: null } });
+    return MOVES['silence']!(world, about[0]!, route);
   },
 };
 

@@ -3,7 +3,7 @@ import { DAYS } from './days.ts';
 import { judge } from './judge.ts';
 import { judgeClients } from './judge-clients.ts';
 import { CLIENTS } from './clients.ts';
-import { crash } from './moves.ts';
+import { crash, RARE_MOVES } from './moves.ts';
 import { MINUTE } from './people.ts';
 import type { Setup } from './setup.ts';
 import { PARTIAL, World, type Router } from './world.ts';
@@ -30,6 +30,14 @@ function failComposites(world: World): void {
 
 type Story = (world: World) => void;
 const inWorld = (setup: Setup, story: Story) => Object.assign(story, { setup });
+
+const afterRareMove =
+  (name: string): Story =>
+  (world) => {
+    world.edit('shop', { route: 'rings' });
+    RARE_MOVES[name]!(world, 'shop', 'wakes').start();
+    world.fail('shop');
+  };
 
 /** The hours begin ten minutes into the night, and last for twenty. */
 const DAY = { day: DAYS['in winter'] };
@@ -89,6 +97,13 @@ export const NIGHTS = {
     failAndAnswer(world, 'm0');
     for (const id of ids) {
       world.fail(id);
+      world.wait(4_000);
+    }
+  },
+  'three follow the one that nobody answers'(world) {
+    for (let i = 0; i < 4; i++) {
+      world.edit(`m${i}`, { host: 'web', intervalMs: MINUTE });
+      world.fail(`m${i}`);
       world.wait(4_000);
     }
   },
@@ -166,6 +181,56 @@ export const NIGHTS = {
     }
     world.fail('shop');
   },
+  'a crash loop ends with an outage that lasts'(world) {
+    crash(world, 'shop', 2, 20_000);
+    world.wait(7 * MINUTE);
+    world.fix('shop');
+  },
+  'an acknowledged crash loop gets worse'(world) {
+    world.edit('shop', { facts: PARTIAL });
+    crash(world, 'shop', 2, 20_000);
+    failAndAnswer(world, 'shop');
+    world.fix('shop');
+    world.wait(20_000);
+    world.edit('shop', { facts: {}, ack: undefined });
+    world.fail('shop');
+  },
+  'an outage ends in its silence'(world) {
+    world.fail('shop');
+    world.wait(MINUTE);
+    world.silence('shop', 15 * MINUTE);
+    world.fix('shop');
+  },
+  'an acknowledgement ends in a silence, and the rotation is handed over'(world) {
+    world.fail('shop');
+    world.wait(5 * MINUTE);
+    world.acknowledge('shop');
+    world.silence('shop', 5 * MINUTE);
+    world.unacknowledge();
+    world.handOver();
+  },
+  'a dependency is out of sight'(world) {
+    world.edit('shop', { route: 'rings', needs: ['db'] });
+    failAndAnswer(world, 'db');
+    world.edit('db', { isUnobserved: true });
+    world.wait(10 * MINUTE);
+    world.fail('shop');
+  },
+  'the first site of a host recovers, and the rest are acknowledged'(world) {
+    const ids = ['shop', 'blog', 'api', 'docs'];
+    for (const id of ids) world.edit(id, { host: 'web' });
+    failWith(world, ...ids);
+    world.wait(MINUTE);
+    world.fix('shop');
+    world.wait(10 * MINUTE);
+    world.acknowledge('blog');
+  },
+  'one monitor of a budget is silenced': afterRareMove('alert of several'),
+  'the pager of a dependency fails': afterRareMove('dependency with a failing pager'),
+  'a dependency fails in fewer regions': afterRareMove('regional dependency'),
+  'a member has its own alerts': afterRareMove('spare with its own alerts'),
+  'quiet hours let a critical outage pass': afterRareMove('quiet hours below critical'),
+  'the texts of the person on call fail': afterRareMove('failing texts'),
   'an outage ends while the server is away'(world) {
     world.fail('shop');
     world.wait(30_000);

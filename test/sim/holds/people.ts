@@ -21,17 +21,32 @@ export const CHANNELS = new Map<string, ChannelFacts>([
   ['chat', { maxItems: 100, perGroup: 'summary' }],
 ]);
 
+export const WEBHOOK = ['webhook', { maxItems: 100, isProgram: true }] as const;
+
 export const RULES = {
   wakes: {
-    notify: ['rotation:primary', 'pager', 'chat'],
+    notify: ['rotation:primary', 'pager', 'chat', 'webhook'],
     escalate: [{ afterMs: STEP_MS, notify: ['rotation:primary/next'] }],
     remindEveryMs: REMIND_EVERY_MS,
   },
-  // A pager gets each incident, which would hide a page that a group has lost.
+  // Without other channels and reminders, which would hide a page that is lost.
   rings: { notify: ['rotation:primary'] },
   chats: { notify: ['chat'] },
   missing: { notify: [] },
+  pages: { notify: ['pager'] },
 };
+
+/** What the manual says of these rules: the inboxes of each, and when they are due. */
+export function listInboxes(route: keyof typeof RULES, shift: number): Map<string, number> {
+  const ofPerson = (who: string, ms: number): [string, number][] => [
+    [`${who}-text`, ms],
+    [`${who}-call`, ms + CALL_MS],
+  ];
+  const [first, second] = [ofPerson(findOnCall(shift), 0), ofPerson(findOnCall(shift + 1), STEP_MS)];
+  const [pager, chat] = [['pager', 0] as const, ['chat', 0] as const];
+  const all = { wakes: [...first, ...second, pager, chat, ['webhook', 0] as const], rings: first, chats: [chat], missing: [], pages: [pager] };
+  return new Map<string, number>(all[route]);
+}
 
 export const findOnCall = (shift: number): string => PEOPLE[shift % PEOPLE.length]!;
 
@@ -50,19 +65,22 @@ export function listCallees(shift: number): Map<string, Callee> {
   ]);
 }
 
-export function readInbox({ channel: inbox, items }: Send): Message[] {
-  const person = CHANNELS.get(inbox)?.owner;
-  return items.map((item) => ({
+export function readInbox({ channel: inbox, items }: Send, channels = CHANNELS): Message[] {
+  const { owner: person, isPaging, perGroup } = channels.get(inbox) ?? {};
+  return items.map((item, i) => ({
     inbox,
-    by: inbox.split('-').at(-1) as Message['by'],
+    by: isPaging && !perGroup ? 'pager' : (inbox.split('-').at(-1) as Message['by']),
     person,
     says: readNews(item),
+    step: item.step,
     key: item.alert,
+    pagerKey: item.knownAs ?? item.alert,
     names: [/^(?:flapping\/)?([^#]*)/.exec(item.alert)![1]!].concat(
       item.others?.monitors.map(({ id }) => id) ?? [],
     ),
     size: 1 + (item.others?.down ?? 0),
     isOfSeveral: item.others !== undefined,
+    isRepeated: items.slice(0, i).some((one) => one.alert === item.alert && readNews(one) === 'down'),
     isSummary: item.isSummary === true,
     saysWhoHasIt: item.ack !== undefined,
     reopens: item.reopens === true,

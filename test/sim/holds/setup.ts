@@ -17,4 +17,6 @@ export interface Setup {
   readonly clients?: RoutingConfig['channels'];
   readonly day?: Day;
   readonly batching?: { readonly groupWaitMs: number; readonly groupIntervalMs: number };
+  /** Its night also has the `RARE_MOVES`. */
+  readonly hasRareMoves?: boolean;
 }

@@ -16,8 +16,8 @@ export function countWoken(sends: readonly Send[]): Record<string, number> {
     const { by, person = 'pager' } = messages[0]!;
     let wakes = false;
     if (by === 'pager') {
-      for (const [i, one] of messages.entries()) {
-        const key = send.items[i]!.knownAs ?? one.key;
+      for (const one of messages) {
+        const key = one.pagerKey;
         if (one.says === 'up' || one.says === 'other') onPager.delete(key);
         if (!rings(one)) continue;
         wakes ||= one.reopens || !onPager.has(key);

@@ -5,15 +5,17 @@ import { applyHours } from '@trustmonitor/alerting';
 import { goesWith } from './composites.ts';
 import { configure, select, type Watched } from './configure.ts';
 import { Episodes } from './episodes.ts';
-import type { Moment, Night } from './night.ts';
+import type { Change, Moment, Night, Target } from './night.ts';
 import {
   CALL_MS,
   CHANNELS,
   findOnCall,
+  listInboxes,
   MINUTE,
   readInbox,
   REMIND_EVERY_MS,
   STEP_MS,
+  WEBHOOK,
 } from './people.ts';
 import type { Setup } from './setup.ts';
 
@@ -25,7 +27,7 @@ export interface Router {
 
 /** In this world a fault reaches all that it will within a minute. What breaks later is another. */
 const SPREAD_MS = MINUTE;
-const TO_WAKE = { wakes: 2, rings: 1, chats: 0, missing: 0 };
+const TO_WAKE = { wakes: 2, rings: 1, chats: 0, missing: 0, pages: 0 };
 const START_MS = Date.parse('2026-01-07T01:00:00Z');
 
 /** Any other alert, such as a warning, is a problem apart. */
@@ -46,7 +48,9 @@ export class World {
   #backAtMs = 0;
   #events = 0;
   #edits = 0;
-  #changes = 0;
+  /** Those that no moment has yet, the future ones included. */
+  #changes: Change[] = [];
+  #failing: string[] = [];
   #shift = 0;
   /** When each began. */
   readonly #faultsMs = new Map<string, number>();
@@ -75,6 +79,10 @@ export class World {
     return this.#targets.get(id)!;
   }
 
+  get hasRareMoves(): boolean {
+    return this.#setup.hasRareMoves === true;
+  }
+
   get ids(): string[] {
     return [...this.#targets.keys()];
   }
@@ -82,9 +90,10 @@ export class World {
   edit(id: string, changes: Partial<Watched>): void {
     const one = Object.assign(this.get(id), changes);
     this.#edits += 1;
-    this.#noteChange();
+    one.site = one.host ?? one.site;
+    this.#noteChange(id);
     if (changes.team) one.ack = undefined;
-    if (changes.team ?? changes.route)
+    if (changes.team ?? changes.route ?? changes.hasOwnAlerts !== undefined)
       for (const part of [id, ...one.members]) this.get(part).ack &&= 'given';
   }
 
@@ -94,11 +103,10 @@ export class World {
     for (const member of one.members) this.fail(member);
     if (this.get(id).down) return;
     const key = `${id}#${this.#events}`;
-    const isRelapse = [...this.#faultsMs.keys()].some((fault) => fault.startsWith(`${id}#`));
-    if (isRelapse) this.#noteChange();
     this.#faultsMs.set(key, this.#atMs);
     const faults = [...this.#findFaults(one), key];
     one.down = { key, episode: key, sinceMs: this.#atMs, faults };
+    one.lastOutage = key;
     one.isUnobserved = false;
     this.#emit('opened', one);
     for (const whole of this.#targets.values())
@@ -118,16 +126,23 @@ export class World {
       const isCause = needs.includes(one.id) && !needs.some((need) => this.get(need).down);
       const isNear = isCause || (host !== undefined && host === one.host);
       // Another team is owed a page of its own.
-      if (down && isNear && team !== one.team) this.#noteChange();
+      if (down && isNear && team !== one.team) this.#noteChange(one.id);
       for (const fault of down?.faults ?? [])
         if (one.needs.includes(id) || (isNear && isSpreading(fault))) faults.add(fault);
     }
-    if (![...faults].every(isSpreading)) this.#noteChange();
+    if (![...faults].every(isSpreading)) this.#noteChange(one.id);
     return [...faults].toSorted((a, b) => this.#faultsMs.get(a)! - this.#faultsMs.get(b)!);
   }
 
-  #noteChange(isForeseen = false): void {
-    if (isForeseen || this.#faultsMs.size > 0) this.#changes += 1;
+  #noteChange(id: string | null, atMs = this.#atMs): void {
+    this.#changes.push({ id, atMs });
+  }
+
+  /** The inbox's messages stop arriving, or arrive again. */
+  breakInbox(inbox: string, isBroken: boolean): void {
+    this.#failing = [...this.#failing.filter((one) => one !== inbox), ...(isBroken ? [inbox] : [])];
+    this.#edits += 1;
+    this.#noteChange(null);
   }
 
   /** It fails in another way, as while its server restarts. */
@@ -135,14 +150,14 @@ export class World {
     const one = this.get(id);
     // Any other alert has an update only when it gets worse.
     if (!one.down || (one.facts?.kind ?? 'incident') !== 'incident') return;
-    if (one.ack !== 'binding') this.#noteChange();
+    if (one.ack !== 'binding') this.#changes.push({ id, atMs: this.#atMs, outlastsPage: true });
     this.#emit('updated', one);
   }
 
   /** An outage in some regions becomes one in all. Only an answer to an equally bad outage of its episode covers that. */
   worsen(id: string): void {
     const one = this.get(id);
-    if (!one.down || one.facts !== PARTIAL) return;
+    if (!one.down || one.facts?.severity !== PARTIAL.severity) return;
     const isCovered = this.#isAnsweredInFull.get(one.down.episode) === true;
     this.edit(id, { facts: {}, ack: isCovered ? one.ack : undefined });
     this.#emit('updated', one);
@@ -150,20 +165,22 @@ export class World {
 
   silence(id: string, forMs: number): void {
     this.edit(id, { silencedUntilMs: this.#atMs + forMs });
-    this.#noteChange(forMs > 0);
+    this.#noteChange(id, this.#atMs + forMs);
   }
 
   handOver(): void {
     this.#shift += 1;
     this.#edits += 1;
-    this.#noteChange();
+    this.#noteChange(null);
   }
 
   fix(id: string): void {
     const one = this.get(id);
     if (!one.down) return;
     const { faults } = one.down;
-    this.#noteChange();
+    // What has relied on it may page now.
+    if (this.ids.some((other) => other !== id && this.get(other).down))
+      this.#changes.push({ id, atMs: this.#atMs, outlastsPage: true });
     this.#emit('resolved', one);
     Object.assign(one, { down: undefined, isUnobserved: false });
     if (one.members.length > 0 && one.members.every((part) => this.get(part).down))
@@ -196,7 +213,10 @@ export class World {
     for (const other of this.#targets.values()) {
       if (other !== one && (group === undefined || read(other)?.member?.group !== group)) continue;
       if (read(other)?.acknowledged === null) this.#answer(other, !shown.has(other.down?.episode));
-      if (other.down && shown.has(other.down.episode)) other.ack ??= 'given';
+      // A person who was shown that all of a composite's members are down knows of its outage.
+      const parts = other.members.map((member) => this.get(member));
+      const isShown = ({ down }: Watched): boolean => down !== undefined && shown.has(down.episode);
+      if (isShown(other) || (parts.length > 0 && parts.every(isShown))) other.ack ??= 'given';
     }
     const isPart = [...this.#targets.values()].some(({ members }) => members.includes(id));
     if (!isNew || isPart || heard.every(({ by }) => by === 'chat')) return;
@@ -217,7 +237,7 @@ export class World {
   /** All acknowledgements expire. */
   unacknowledge(): void {
     this.wait(1);
-    this.#noteChange();
+    if (this.#answered.size > 0) this.#noteChange(null);
     for (const one of this.#targets.values()) one.ack = undefined;
     for (const key of this.#answered) this.#ackEndsMs.set(key, this.#atMs);
     this.wait(1);
@@ -225,7 +245,7 @@ export class World {
 
   #answer(one: Watched, isInherited: boolean, by = findOnCall(this.#shift)): void {
     this.#answered.add(one.down!.key);
-    if (!isInherited) this.#isAnsweredInFull.set(one.down!.episode, one.facts !== PARTIAL);
+    if (!isInherited) this.#isAnsweredInFull.set(one.down!.episode, one.facts?.severity !== PARTIAL.severity);
     this.#ackEndsMs.delete(one.down!.key);
     const ack = { by, isForGroup: true, ...(isInherited && { isInherited }) };
     this.#emit('acknowledged', one, { ack });
@@ -241,10 +261,10 @@ export class World {
     );
     this.#store(this.#router.splitOff(alert, rest, this.#atMs, this.#events));
     for (const part of this.get(id).members) this.get(part).ack &&= 'given';
-    const down = { ...this.get(id).down!, faults: [`${id}#${this.#changes} apart`] };
+    const down = { ...this.get(id).down!, faults: [`${id}#${this.#edits}.${this.#atMs} apart`] };
     this.#faultsMs.set(down.faults[0]!, down.sinceMs);
     Object.assign(this.get(id), { ack: undefined, host: undefined, down });
-    this.#noteChange();
+    this.#noteChange(id);
   }
 
   /** Votes that could not be stored show it up. Signed ones confirm or refute that a little later. */
@@ -255,7 +275,7 @@ export class World {
       if (alert) this.#store([{ ...alert, recoveredAtMs }]);
     }
     for (const one of this.#targets.values()) one.ack &&= 'given';
-    this.#noteChange();
+    this.#noteChange(id);
   }
 
   /** The state comes back from JSON, in another order, after the server has been away. */
@@ -283,7 +303,7 @@ export class World {
     for (const id of this.ids) {
       this.fix(id);
     }
-    this.wait(MINUTE + this.#batchMs);
+    this.wait(3 * MINUTE + this.#batchMs);
     this.#backAtMs = this.#atMs += 300 * MINUTE;
     this.wait(MINUTE);
     this.wait(this.#batchMs);
@@ -315,6 +335,7 @@ export class World {
       failedAtMs: sinceMs,
       passedAtMs: sinceMs - (one.intervalMs ?? 1),
       signs: one.host === undefined ? [] : [{ reason: 'address', place: one.host, failure: '500' }],
+      ...(one.about && { about: one.about }),
       ...one.facts,
       ...more,
     };
@@ -345,20 +366,22 @@ export class World {
     [this.#state, this.#dueMs] = [routed.state, routed.nextAtMs ?? Infinity];
     const { fromMs = 0, untilMs = 0 } = this.#setup.day ?? {};
     const isDay = fromMs <= this.#atMs && this.#atMs < untilMs;
-    const targets = [...this.#targets.values()].map((one) => ({
-      ...one,
-      toWake: isDay || one.isQuiet || one.isDrained ? 0 : TO_WAKE[one.route],
-      isMuted: this.#atMs < (one.silencedUntilMs ?? 0) || one.planned === true,
-      isWarning: !isOutage(one),
-      isFlapping: this.#episodes.isFlapping(one.id, this.#atMs),
-      hasPager: one.route === 'wakes',
-    }));
+    if (isDay !== (this.#moments.at(-1)?.isDay ?? isDay)) this.#noteChange(null);
+    const { due = [], later = [] } = Object.groupBy(this.#changes, ({ atMs }) =>
+      atMs <= this.#atMs ? 'due' : 'later',
+    );
+    this.#changes = later;
+    const { people = [], webhook = [], clients = [] } = Object.groupBy(routed.sends, ({ channel }) =>
+      CHANNELS.has(channel) ? 'people' : channel === WEBHOOK[0] ? 'webhook' : 'clients',
+    );
     this.#moments.push({
       atMs: this.#atMs,
-      targets,
-      messages: routed.sends.filter(({ channel }) => CHANNELS.has(channel)).flatMap(readInbox),
-      toClients: routed.sends.filter(({ channel }) => !CHANNELS.has(channel)),
-      changes: this.#changes,
+      targets: [...this.#targets.values()].map((one) => this.#describe(one, isDay)),
+      messages: people.flatMap((send) => readInbox(send)),
+      toWebhook: webhook.flatMap((send) => readInbox(send)),
+      toClients: clients,
+      changes: due,
+      failing: this.#failing,
       onCall: findOnCall(this.#shift),
       backAtMs: this.#backAtMs,
       isDay,
@@ -372,8 +395,30 @@ export class World {
     if (this.#news.length > 0) this.#turn(config);
   }
 
+  /** The truth about it at this moment. */
+  #describe(one: Watched, isDay: boolean): Target {
+    const { id, facts, hasOwnAlerts, isDrained, about = [id] } = one;
+    const isQuiet = one.isQuiet === true || (one.isQuietBelowCritical === true && facts?.severity !== undefined);
+    const ofTree = isDay ? 'chats' : isQuiet ? 'missing' : one.route;
+    const route = isDrained ? 'missing' : hasOwnAlerts ? 'rings' : ofTree;
+    const isMuted = ({ silencedUntilMs = 0, planned = false }: Watched): boolean =>
+      this.#atMs < silencedUntilMs || planned;
+    const isMember = this.ids.some((other) => this.get(other).members.includes(id));
+    one.holdsRecovery ||= isQuiet || (one.isQuietBelowCritical === true && isMember);
+    return {
+      ...one,
+      toWake: TO_WAKE[route],
+      inboxes: listInboxes(route, this.#shift),
+      isMuted: about.every((each) => isMuted(this.get(each))),
+      isWarning: !isOutage(one),
+      isFlapping: this.#episodes.isFlapping(id, this.#atMs),
+      hasPager: !hasOwnAlerts && listInboxes(one.route, 0).has('pager'),
+      regions: facts?.regionsDown,
+    };
+  }
+
   #configure(): RoutingConfig {
-    const now = { edits: this.#edits, shift: this.#shift, ackEndsMs: this.#ackEndsMs };
+    const now = { edits: this.#edits, shift: this.#shift, ackEndsMs: this.#ackEndsMs, failing: this.#failing };
     return configure(this.#targets, this.#setup, now);
   }
 }

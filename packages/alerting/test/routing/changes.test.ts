@@ -248,15 +248,15 @@ describe('events', () => {
     ],
     [
       'open an alert again for those who have its end',
-      notify('sms pd'),
+      notify('sms boss'),
       given(open('a')),
-      notify('sms', { routes: [{ continue: true }, { notify: ['pd'], ...QUIET }] }),
+      notify('sms', { routes: [{ continue: true }, { notify: ['boss'], ...QUIET }] }),
       resolve('a'),
       'sms resolved a',
       open('a'),
       'sms opened a',
       wait(),
-      'pd updated a after 3600 s',
+      'boss updated a after 3600 s',
     ],
     [
       'end an alert that was never stored only at its first step',

@@ -126,7 +126,7 @@ test.for([
   bench.open('db', to('dba'));
   for (const id of ['shop', 'api']) bench.open(id, ESCALATING);
   bench.wait(MINUTE);
-  expect(bench.takeSent()).toEqual(['dba opened db']);
+  expect(bench.takeSent()).toEqual(['dba opened db', 'dba updated db', 'dba updated db']);
   if (what === 'it is acknowledged') bench.emit(['acknowledged', 'db']);
   if (what === 'it is escalated by hand') bench.escalate('shop');
   bench.wait(HOUR);

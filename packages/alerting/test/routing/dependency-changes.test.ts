@@ -61,6 +61,7 @@ describe('a dependency', () => {
       notify('pd'),
       given(open('db')),
       open('a', ON_DB),
+      'pd updated db',
       wait(),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));

@@ -141,12 +141,12 @@ describe('a dependency that is down', () => {
     [
       'covers nothing in a circle of three',
       given(
-        open('db', to('pd'), { dependsOn: ['b'] }),
+        open('db', to('boss'), { dependsOn: ['b'] }),
         open('b', to('pd'), { dependsOn: ['a'] }),
         wait(),
       ),
       open('a', ON_DB),
-      'pd opened db',
+      'boss opened db',
       'sms opened a',
     ],
     [

@@ -192,11 +192,9 @@ describe('a former destination', () => {
       wait(1),
       resolve('a'),
       'old-pd resolved a',
-      'pd resolved a',
       resolve('b'),
-      'old-pd resolved b',
       'old-sms resolved a',
-      'pd resolved b',
+      'pd resolved a',
       'sms resolved a',
     ],
     [

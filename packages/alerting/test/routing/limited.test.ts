@@ -45,7 +45,7 @@ test('a dependency holds the page, but not the message to the client', () => {
   const bench = start();
   bench.open('db');
   bench.open('shop', { ...OWN, dependsOn: ['db'] });
-  expect(bench.takeSent()).toEqual(['ops opened db', 'client opened shop']);
+  expect(bench.takeSent()).toEqual(['ops opened db', 'ops updated db', 'client opened shop']);
 });
 
 test('a dependency that only the client hears of covers no page', () => {

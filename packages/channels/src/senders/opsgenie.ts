@@ -75,7 +75,11 @@ interface AlertRequest {
   readonly body: object;
 }
 
-const actOn = (key: string, action: 'acknowledge' | 'close', note: string): AlertRequest => ({
+const actOn = (
+  key: string,
+  action: 'acknowledge' | 'close' | 'notes',
+  note: string,
+): AlertRequest => ({
   path: `/v2/alerts/${encodeURIComponent(cut(key, MAX.alias))}/${action}?identifierType=alias`,
   body: { source: SOURCE, note: cut(oneLine(note), MAX.note) },
 });
@@ -88,7 +92,10 @@ function requestsOf(story: Story, tags: readonly string[]): AlertRequest[] {
     const close = actOn(key, 'close', story.title);
     if (story.alert === 'close') return [close];
     if (story.alert === 'acknowledge') return [actOn(key, 'acknowledge', story.title)];
-    return story.alert === 'pulse' ? [create, close] : [create];
+    if (story.alert === 'pulse') return [create, close];
+    // An open alert only counts a repeat, and keeps its text. So news without a page, such as a new member of its group, is a note.
+    const news = [story.title, ...story.facts.map(({ label, value }) => `${label}: ${value}`)];
+    return story.isQuiet ? [create, actOn(key, 'notes', news.join('. '))] : [create];
   });
 }
 

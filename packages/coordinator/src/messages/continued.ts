@@ -1,6 +1,6 @@
 /**
- * An incident's news for a pager that has the outage under its warning's key. It is written as a step of that warning, because
- * a coordinator of the previous release may be the one that sends it, and would take the key from the incident.
+ * An incident's news for a pager that has the outage under another key: that of its warning, or of its group's first member. It is written as a
+ * step of a warning, because a coordinator of the previous release may be the one that sends it, and would take the key from the incident.
  */
 import { readRecordId, type Item } from '@trustmonitor/alerting';
 import type { IncidentMessage } from './kinds/incident.ts';
@@ -32,6 +32,7 @@ export function asKnown(
     ...(group && { group }),
     ...(others && { others }),
     ...(end && { end }),
+    ...(message.isSummary && { isSummary: true }),
     runbook,
     links: { warning: links.incident, runbook: links.runbook },
   };

@@ -56,7 +56,7 @@ interface FieldForm {
 
 /** How alerting treats a channel type. No trait has a default, so that a new type must state each. */
 interface ChannelTraits {
-  /** What it gets for an incident group: each incident, one page, or also a summary of those that join. */
+  /** What it gets for an incident group: each incident, one page, or also a summary of those that join. With `each`, a type that pages gets them as one. */
   readonly perGroup: 'each' | 'page' | 'summary';
   /** It wakes people up. Warnings reach it only by a route, and quiet notices never. */
   readonly isPaging: boolean;

@@ -5,9 +5,10 @@
 import { mapReceivers, type Acknowledged, type AlertState } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
 import type { AlertChange } from '../model/facts.ts';
-import { withAckEnded } from '../model/receiver.ts';
+import { withAckEnded, type Receiver } from '../model/receiver.ts';
 import { findStandIn } from '../model/stand-in.ts';
 import { repeatFirstPages, restartClock, stopClock } from './clock.ts';
+import { endHandover } from './handover.ts';
 
 /** Answers for the alert at its current severity, and replaces an earlier one. */
 export function acknowledge(
@@ -24,7 +25,14 @@ export function acknowledge(
     ...(findStandIn(alert.facts, config) && { isOfSpare: true }),
   };
   const member = alert.member && { ...alert.member, wasAcknowledged: true as const };
-  return stopClock(mapReceivers({ ...alert, acknowledged, member }, withAckEnded));
+  // A person who has taken over, and answers before a hold lets them be told, knows of the alert.
+  const isAuthor = ({ channel }: Receiver): boolean =>
+    !acknowledged.isInherited && acknowledged.by !== undefined && config.channels.get(channel)?.owner === acknowledged.by;
+  return stopClock(
+    mapReceivers({ ...alert, acknowledged, member }, (one) =>
+      withAckEnded(isAuthor(one) ? endHandover(one) : one),
+    ),
+  );
 }
 
 export function unacknowledge(alert: AlertState, atMs: number): AlertState {

@@ -12,7 +12,7 @@ import {
   type Responder,
   type Suppression,
 } from '../model/receiver.ts';
-import { firstDelayMs, planNextPage, startClock } from './clock.ts';
+import { firstDelayMs, nextPageAt, planNextPage, startClock } from './clock.ts';
 
 /** `before`: the alert's receivers under the previous settings. `known`: this channel among them. */
 export function isHandedOver(
@@ -73,6 +73,7 @@ export function restartAfterHandover(
     return alert;
   return mapReceivers(alert, (receiver) => {
     const moved = startClock(receiver, atMs - firstDelayMs(taken));
-    return isFiring(moved) ? planNextPage(alert, moved, atMs) : moved;
+    const isDue = (nextPageAt(receiver) ?? Infinity) <= atMs;
+    return isFiring(moved) && !isDue ? planNextPage(alert, moved, atMs) : moved;
   });
 }

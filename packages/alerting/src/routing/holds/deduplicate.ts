@@ -8,6 +8,7 @@
  *     recovery -------- sent by the member that paged, once its peers have recovered too
  *
  * A deduplicated notification is logged with the time of the peer's, so the member can go on if the peer recovers.
+ * After the first page, a pager has its own rules: see `pager-incidents.ts`.
  */
 import { CLOSE_IN_TIME_MS } from '../../incident-groups/relate.ts';
 import { repeatIntervalMs } from '../escalation/clock.ts';
@@ -23,11 +24,12 @@ import {
   withNotified,
   type Receiver,
 } from '../model/receiver.ts';
-import { findPerGroup } from '../receivers/destinations.ts';
+import { getsGroupAsOne, isPager } from '../receivers/destinations.ts';
 import type { RoutingContext } from './context.ts';
 import type { Decision } from './decision.ts';
 import { deduplicateRecovery } from './group-end.ts';
 import { describeInhibition, inhibits } from './inhibition.ts';
+import { deduplicateAtPager } from './pager-incidents.ts';
 
 interface Notifying {
   readonly alert: AlertState;
@@ -45,7 +47,9 @@ export function deduplicate(decision: Decision, notifying: Notifying): Decision 
   const { lastHold: held } = receiver;
   const ended = { ...decision.receiver, lastHold: held && { endedAtMs: context.atMs, ...held } };
   const sent = { ...decision, receiver: withNotified(ended, { isDeduplicated: false }) };
-  if (!alert.member || findPerGroup(receiver, context.config) === undefined) return sent;
+  if (!alert.member || !getsGroupAsOne(receiver, context.config)) return sent;
+  if (isPager(receiver, context.config) && !isPending(receiver))
+    return deduplicateAtPager(decision, notifying, context) ?? sent;
   if (step === 'resolved') return deduplicateRecovery(decision, notifying) ?? sent;
   const peers = decision.steps.map((one) =>
     one === 'acknowledged' ? findAckPeer(notifying) : findPagedPeer(one, notifying),
@@ -86,7 +90,8 @@ function findPagedPeer(step: ItemStep, notifying: Notifying): AlertState | undef
   const isFirst = isPending(receiver);
   return findFiring(notifying, (peer, theirs) => {
     if (!isOpen(peer) || !isRecent(step, receiver, theirs, context.atMs)) return false;
-    if (isFirst && isDeduplicated(theirs)) return false;
+    // A pager's incident outlasts the member that opened it.
+    if (isFirst && isDeduplicated(theirs) && !isPager(theirs, context.config)) return false;
     // A dependent that has paged, before its dependency failed or in a later step, has woken the channel for both.
     const held = context.suppressAlert(peer, theirs);
     const isHeld = held !== null && !(held.kind === 'inhibition' && step !== 'updated');

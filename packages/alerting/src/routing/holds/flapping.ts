@@ -20,6 +20,7 @@ import {
   listResponders,
   type AlertState,
   type IncidentChange,
+  type LastWord,
   type MonitorMemory,
 } from '../model/alert.ts';
 import type { AlertFacts } from '../model/facts.ts';
@@ -141,11 +142,16 @@ export function findNotifiedVerdict(
   return lastWords?.find((one) => one.channel === channel)?.verdict;
 }
 
-export function noteNotifiedVerdict(
-  memory: MonitorMemory,
+/** The verdict that the channel's flapping alert shows. At a pager, the end of an incident leaves that alert open. */
+export function findFlappingVerdict(
+  { lastWords }: MonitorMemory,
   channel: string,
-  verdict: Verdict,
-): MonitorMemory {
-  const others = memory.lastWords?.filter((one) => one.channel !== channel) ?? [];
-  return { ...memory, lastWords: [...others, { channel, verdict }] };
+): Verdict | undefined {
+  const word = lastWords?.find((one) => one.channel === channel);
+  return word?.ofFlapping ?? word?.verdict;
+}
+
+export function noteNotifiedVerdict(memory: MonitorMemory, word: LastWord): MonitorMemory {
+  const others = memory.lastWords?.filter((one) => one.channel !== word.channel) ?? [];
+  return { ...memory, lastWords: [...others, word] };
 }

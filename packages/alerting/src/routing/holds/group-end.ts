@@ -23,6 +23,7 @@ import {
 } from '../model/receiver.ts';
 import { findStandIn } from '../model/stand-in.ts';
 import { maySee } from '../receivers/callees.ts';
+import { isPager } from '../receivers/destinations.ts';
 import { hasLeft, nameFormerly } from '../receivers/listeners.ts';
 import { hadMessage, wasTold } from '../told/told.ts';
 import type { RoutingContext } from './context.ts';
@@ -96,7 +97,7 @@ export function takeBackRecoveries(
 ): AlertState[] {
   const speakers = wave.flatMap((alert) =>
     alert.receivers
-      .filter((one) => isListener(one) && hadMessage(one))
+      .filter((one) => isListener(one) && hadMessage(one) && !isPager(one, config))
       .map((one) => ({ one, isGone: hasLeft(alert, one, config) })),
   );
   if (!speakers.some(({ isGone }) => isGone)) return [];

@@ -5,6 +5,7 @@
 import type { AlertState } from '../model/alert.ts';
 import { flappingKey } from '../model/kinds.ts';
 import type { Receiver, Suppression } from '../model/receiver.ts';
+import { getsGroupAsOne } from '../receivers/destinations.ts';
 import type { RoutingContext } from './context.ts';
 import { inhibits } from './inhibition.ts';
 
@@ -24,7 +25,7 @@ export function suppressSharedFlapping(
   const { alerts, groups, config, incidents } = context;
   const [{ facts }, { channel }] = [alert, receiver];
   if (facts.kind !== 'flapping' || facts.monitor === null) return null;
-  if (config.channels.get(channel)?.perGroup === undefined) return null;
+  if (!getsGroupAsOne(receiver, config)) return null;
   const incident = alerts.get(incidents.get(facts.monitor.id)?.key ?? '');
   // Between outages it has no group, so the last outage decides.
   if (incident === undefined) return receiver.hold?.kind === 'flapping' ? WITH_GROUP : null;

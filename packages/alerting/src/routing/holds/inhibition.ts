@@ -143,7 +143,7 @@ const isLaterFault = ({ facts }: AlertState, page: AlertState): boolean =>
 const onlyWarns = ({ facts }: AlertState, config: RoutingConfig): boolean =>
   isLowUrgency(asRouted(facts, config));
 
-function wakes(channel: string, { channels }: RoutingConfig): boolean {
+export function wakes(channel: string, { channels }: RoutingConfig): boolean {
   const { isPaging = false, isPersonal = false, only } = channels.get(channel) ?? {};
   return (isPaging || isPersonal) && only === undefined;
 }

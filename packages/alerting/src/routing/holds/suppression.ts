@@ -13,6 +13,7 @@ import {
   type Responder,
   type Suppression,
 } from '../model/receiver.ts';
+import { isPager } from '../receivers/destinations.ts';
 import { asRouted } from '../receivers/find-receivers.ts';
 import { SUMMARY_AFTER_MS, hadMessage, wasTold } from '../told/told.ts';
 import type { Dependent } from './causes.ts';
@@ -89,13 +90,15 @@ export function suppressIfAcknowledged(
 ): Suppression | null {
   const { acknowledged, member, facts } = alert;
   if (acknowledged === null) return null;
-  const { by: who, isForGroup, isOfComposite } = acknowledged;
+  const { by: who, isForGroup, isOfComposite, isInherited } = acknowledged;
   // A channel that knows of the monitor's flapping gets the acknowledgement with that.
   const memory = memoryOf(facts.monitor?.id ?? '') ?? CALM;
   const hasHeard =
     receiver.isAfterAck === true ||
     findNotifiedVerdict(memory, receiver.channel) !== undefined ||
     receiver.hold?.kind === 'acknowledged' ||
+    // Its author answered an earlier outage of the same episode.
+    (!isInherited && alert.continues === undefined && acknowledged.atMs < alert.openedAtMs) ||
     // It is about to recover, or to outlast its fault and page.
     (groups.faultEndedAt(alert) !== null &&
       groups.findPeer(alert, (peer) => hadMessage(findReceiver(peer, receiver.channel))) !==
@@ -184,11 +187,16 @@ function suppressEpisode(
   return { ...FLAPPING, untilMs: null, ends: 'this outage ends' };
 }
 
-export const suppressIfQuiet = (
+/** Closing an incident at a pager wakes nobody, and an open one goes on ringing. */
+export function suppressIfQuiet(
   { facts }: Pick<AlertState, 'facts'>,
   receiver: Receiver,
   { config, atMs }: Now,
-): Suppression | null => suppressInQuietHours(receiver, asRouted(facts, config), atMs);
+  due?: Due,
+): Suppression | null {
+  if (due === 'recovery' && isPager(receiver, config)) return null;
+  return suppressInQuietHours(receiver, asRouted(facts, config), atMs);
+}
 
 export function suppressInQuietHours(
   receiver: Receiver,

@@ -124,8 +124,16 @@ export interface MonitorMemory {
   readonly wasUnnoticed?: boolean;
   /** When its last incident ended, in whatever way. */
   readonly incidentEndedAtMs?: number;
-  /** For each channel that was notified of the flapping: the verdict in its last message. */
-  readonly lastWords?: readonly { readonly channel: string; readonly verdict: Verdict }[];
+  /** One for each channel that was notified of the flapping. */
+  readonly lastWords?: readonly LastWord[];
+}
+
+export interface LastWord {
+  readonly channel: string;
+  /** The verdict in its last message. */
+  readonly verdict: Verdict;
+  /** If that was about an incident, and the channel keeps each alert under its own key: the verdict of its flapping alert. */
+  readonly ofFlapping?: Verdict | undefined;
 }
 
 export const withReceivers = (alert: AlertState, receivers: readonly Receiver[]): AlertState => ({

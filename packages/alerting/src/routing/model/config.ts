@@ -105,7 +105,7 @@ export interface ChannelFacts {
   readonly isCall?: boolean;
   /** A webhook, which follows each incident and each warning from its opening to its end. */
   readonly isProgram?: boolean;
-  /** What it gets for an incident group: one page and its size if it grows much, or a summary of all that join. Absent: each incident. */
+  /** What it gets for an incident group: one page and its size if it grows much, or a summary of all that join. Absent: each incident, or one for all if it pages. */
   readonly perGroup?: 'page' | 'summary' | undefined;
   /** A personal channel whose messages do not arrive. */
   readonly isFailing?: boolean;

@@ -71,7 +71,7 @@ interface Log {
   readonly lastHold?: PastHold | undefined;
   /** A message of its group has named or counted this alert. */
   readonly isMentioned: boolean;
-  /** For a pager: the key under which it has the alert, if that is a warning's. See `turn/continuation.ts`. */
+  /** For a pager: the key under which it has the alert, if that is another alert's. See `turn/continuation.ts` and `notifications/pager-keys.ts`. */
   readonly knownAs?: string | undefined;
   /** Its next update is news only to these recipients, who were added to the channel. */
   readonly onlyTo?: readonly string[] | undefined;

@@ -3,7 +3,7 @@ import { firstDelayMs, nextPageAt, planNextPage, reminderAt } from '../escalatio
 import { awaitsHandover, endHandover } from '../escalation/handover.ts';
 import type { RoutingContext } from '../holds/context.ts';
 import { sendNothing, type Decision, type Hold } from '../holds/decision.ts';
-import { CALM, findNotifiedVerdict } from '../holds/flapping.ts';
+import { CALM, findFlappingVerdict } from '../holds/flapping.ts';
 import { runStages } from '../holds/stages.ts';
 import { findReceiver, type AlertState } from '../model/alert.ts';
 import type { ItemStep } from '../model/message.ts';
@@ -148,7 +148,7 @@ function knowsOfAck(
   const { isPhone = false, isPaging = false, owner } = config.channels.get(channel) ?? {};
   if (isPhone && owner !== undefined && owner === acknowledged?.by) return true;
   if (facts.kind !== 'flapping') return false;
-  if (findNotifiedVerdict(memoryOf(facts.monitor?.id ?? '') ?? CALM, channel) === 'up') return true;
+  if (findFlappingVerdict(memoryOf(facts.monitor?.id ?? '') ?? CALM, channel) === 'up') return true;
   const outage = alerts.get(acknowledged?.carriedFrom ?? '');
   // A pager has an alert for each of the two.
   return (isPhone || !isPaging) && hadMessage(outage && findReceiver(outage, channel));

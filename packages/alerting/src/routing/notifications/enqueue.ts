@@ -2,7 +2,12 @@
 import type { Verdict } from '@trustmonitor/protocol';
 import { withItem } from '../grouping/batches.ts';
 import { nameDependency } from '../holds/dependencies.ts';
-import { CALM, findNotifiedVerdict, noteNotifiedVerdict } from '../holds/flapping.ts';
+import {
+  CALM,
+  findFlappingVerdict,
+  findNotifiedVerdict,
+  noteNotifiedVerdict,
+} from '../holds/flapping.ts';
 import { nameStandIn } from '../holds/spares.ts';
 import { findReceiver, type AlertState } from '../model/alert.ts';
 import type { AlertFacts } from '../model/facts.ts';
@@ -81,7 +86,7 @@ function describeFlapping(
 
 /** Notes what a channel was last told about a flapping monitor. */
 function noteVerdict(
-  { monitors }: Turn,
+  { monitors, config }: Turn,
   { kind, monitor }: AlertFacts,
   { channel }: Receiver,
   verdict: Verdict | null,
@@ -92,5 +97,8 @@ function noteVerdict(
   const wasNotifiedOfFlapping =
     kind === 'flapping' || findNotifiedVerdict(memory, channel) !== undefined;
   if (memory.flappingSinceMs === null || !wasNotifiedOfFlapping) return;
-  monitors.set(monitor.id, noteNotifiedVerdict(memory, channel, verdict));
+  const { perGroup, isProgram = false } = config.channels.get(channel) ?? {};
+  const isApart = kind === 'incident' && perGroup === undefined && !isProgram;
+  const ofFlapping = isApart && { ofFlapping: findFlappingVerdict(memory, channel) };
+  monitors.set(monitor.id, noteNotifiedVerdict(memory, { channel, verdict, ...ofFlapping }));
 }

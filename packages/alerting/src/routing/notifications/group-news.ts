@@ -9,13 +9,14 @@ import type { RoutingConfig } from '../model/config.ts';
 import type { GroupState, Item } from '../model/message.ts';
 import { isFiring, isUnrouted, type Address, type Receiver } from '../model/receiver.ts';
 import { maySee } from '../receivers/callees.ts';
-import { findPerGroup } from '../receivers/destinations.ts';
+import { getsGroupAsOne, isPager } from '../receivers/destinations.ts';
 import { hasLeft } from '../receivers/listeners.ts';
-import { hadMessage, hasRead, SUMMARY_AFTER_MS, withMention } from '../told/told.ts';
+import { hadMessage, hasRead, SUMMARY_AFTER_MS, wasTold, withMention } from '../told/told.ts';
 import { setAlert, wakeAt, type Turn } from '../turn-state.ts';
 import { enqueue } from './enqueue.ts';
 
-const MAX_NAMED = 20;
+/** A pager's incident is the only place where its readers find the members. */
+const MAX_NAMED = { usual: 20, atPager: 100 };
 /** A phone hears that an outage has grown once it has at least doubled, and by this many. */
 const MUCH_MORE = 3;
 
@@ -49,7 +50,7 @@ export function describeBatch(turn: Turn, [key, batch]: [string, GroupState]): v
     turn.batches.set(key, { ...batch, pending });
 }
 
-/** One for each chat that was not told of a member, and for each person or shared phone that was not told of many. */
+/** One for each chat or pager that was not told of a member, and for each person or shared phone that was not told of many. */
 function planSummaries(wave: readonly AlertState[], context: RoutingContext): Summary[] {
   const { channels } = context.config;
   const byReader = new Map<string, Summary>();
@@ -57,8 +58,9 @@ function planSummaries(wave: readonly AlertState[], context: RoutingContext): Su
     wave.flatMap(({ receivers }) => receivers).map((one) => one.channel),
   )) {
     const { perGroup, isCall, isPhone, owner } = channels.get(channel) ?? {};
-    const summary = perGroup && !isCall ? planSummary(wave, channel, context) : null;
-    const reader = owner || channel;
+    const atPager = isPager({ channel }, context.config);
+    const summary = atPager || (perGroup && !isCall) ? planSummary(wave, channel, context) : null;
+    const reader = (!atPager && owner) || channel;
     if (summary && (isPhone || !byReader.has(reader))) byReader.set(reader, summary);
   }
   return [...byReader.values()];
@@ -71,30 +73,38 @@ function planSummary(
 ): Summary | null {
   const { config, atMs, groups } = context;
   const isChat = config.channels.get(channel)?.perGroup === 'summary';
+  const atPager = isPager({ channel }, config);
   const open = listRouted(wave, channel, config).filter(({ alert }) => isOpen(alert));
   // One more outage of a monitor is no growth to a reader who knows that it flaps.
   const isRelapse = ({ facts }: AlertState): boolean =>
     findNotifiedVerdict(context.memoryOf(facts.monitor?.id ?? '') ?? CALM, channel) !== undefined;
   const untoldMs = open
-    .filter(({ alert }) => !alert.sight?.isLost && !hasRead(alert, channel, config))
-    .filter(({ alert }) => !isRelapse(alert))
+    .filter(
+      ({ alert, receiver }) => !(atPager ? wasTold(receiver) : hasRead(alert, channel, config)),
+    )
+    .filter(({ alert }) => !alert.sight?.isLost && (atPager || !isRelapse(alert)))
     .map(({ alert }) => alert.openedAtMs)
     .toSorted((a, b) => a - b);
   // Whoever has become responsible since the acknowledgement does not follow the outage elsewhere.
   const isNew = open.some(({ alert, receiver }) => receiver.isAfterAck && alert.acknowledged);
   const grewAtMs =
-    untoldMs[isChat || isNew ? 0 : Math.max(MUCH_MORE, open.length - untoldMs.length) - 1];
+    untoldMs[
+      isChat || atPager || isNew ? 0 : Math.max(MUCH_MORE, open.length - untoldMs.length) - 1
+    ];
   if (grewAtMs === undefined) return null;
   // What outlasts its fault, or the member that paged, is paged itself. A quiet text must not take the place of that.
   const maySpeak = ({ alert, receiver }: Omit<Summary, 'atMs'>): boolean =>
-    isChat ? isFiring(receiver) : hadMessage(receiver) && groups.faultEndedAt(alert) === null;
+    isChat
+      ? isFiring(receiver)
+      : hadMessage(receiver) && (atPager || groups.faultEndedAt(alert) === null);
   const speaker = open
     .filter(maySpeak)
     .toSorted((a, b) => Number(hadMessage(b.receiver)) - Number(hadMessage(a.receiver)))
     .find(({ alert, receiver }) => context.suppressAlert(alert, receiver) === null);
   if (speaker === undefined || suppressInQuietHours(speaker.receiver, speaker.alert.facts, atMs))
     return null;
-  return { ...speaker, atMs: grewAtMs + SUMMARY_AFTER_MS };
+  // A pager adds it to its incident without a sound, so nothing is gained by waiting for more.
+  return { ...speaker, atMs: grewAtMs + (atPager ? 0 : SUMMARY_AFTER_MS) };
 }
 
 function listRouted(wave: readonly AlertState[], channel: string, config: RoutingConfig) {
@@ -112,12 +122,12 @@ function withGroup(
   groups: IncidentGroups,
   config: RoutingConfig,
 ): { item: Item; mentioned?: readonly AlertState[] } {
-  const isShared = findPerGroup(to, config) !== undefined;
+  const [isShared, atPager] = [getsGroupAsOne(to, config), isPager(to, config)];
   const isEnd = isShared && item.step === 'resolved';
   if (!alert?.member)
     return {
       item:
-        isEnd && alert?.continues
+        isEnd && !atPager && alert?.continues
           ? { ...item, end: describeEnd(alert, [], to.channel, config) }
           : item,
     };
@@ -152,11 +162,17 @@ function withGroup(
     recovered:
       new Set(list(({ over }) => over?.how === undefined).map(({ id }) => id)).size -
       list(isOpen).length,
-    monitors: down.slice(0, MAX_NAMED).map((one) => ({ id: one.id, name: one.name ?? one.id })),
+    monitors: down
+      .slice(0, atPager ? MAX_NAMED.atPager : MAX_NAMED.usual)
+      .map((one) => ({ id: one.id, name: one.name ?? one.id })),
   };
   const { isCall, isPhone, owner } = config.channels.get(to.channel) ?? {};
   // Nobody is called with good news, and a shared phone's acknowledgement spares the number that gave it.
-  const isUnsaid = item.step === 'acknowledged' ? isCall || (isPhone && !owner) : isCall && isEnd;
+  // A pager shows the text of neither.
+  const isUnsaid =
+    item.step === 'acknowledged'
+      ? isCall || atPager || (isPhone && !owner)
+      : (isCall || atPager) && isEnd;
   return {
     item: {
       ...item,

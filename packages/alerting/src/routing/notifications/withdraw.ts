@@ -21,6 +21,7 @@ import {
   withNotified,
   type Receiver,
 } from '../model/receiver.ts';
+import { isPager } from '../receivers/destinations.ts';
 import { hadMessage } from '../told/told.ts';
 import { setAlert, type Turn } from '../turn-state.ts';
 import { enqueue } from './enqueue.ts';
@@ -57,11 +58,14 @@ function findAddressed(alert: AlertState | undefined, channel: string): Addresse
 function withdraw(turn: Turn, own: Addressed, items: readonly Item[]): readonly Item[] {
   const reason = findReason(own, turn);
   // A message that was written after the acknowledgement is news, and no page.
-  const pages = items.filter((one) => isPage(one) && !(reason === 'answered' && one.isAnswered));
+  const atPager = isPager(own.receiver, turn.config);
+  const isNews = (one: Item) => one.isAnswered ?? (atPager && one.isSummary);
+  const pages = items.filter((one) => isPage(one) && !(reason === 'answered' && isNews(one)));
   const [page] = pages;
   if (reason === null || page === undefined) return [];
   const standsFor = new Set(pages.flatMap((one) => one.standsFor ?? []));
-  const heir = findHeir(turn, own, standsFor);
+  // An incident that is open at a pager is passed on by `pager-keys.ts`.
+  const heir = atPager && !page.isFirst ? undefined : findHeir(turn, own, standsFor);
   if (heir !== undefined) passOn(turn, heir, page, standsFor);
   if (page.isFirst) {
     putBack(turn, own, asUnheard(own.receiver), pages);

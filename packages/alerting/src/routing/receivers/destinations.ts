@@ -85,6 +85,16 @@ export function findPerGroup(
   )?.perGroup;
 }
 
+/** It wakes people, and keeps an incident open under a key: see `holds/pager-incidents.ts`. */
+export function isPager({ channel, former }: Address, { channels }: RoutingConfig): boolean {
+  const { isPaging = false, perGroup } = channels.get(channel) ?? {};
+  return former === undefined && isPaging && perGroup === undefined;
+}
+
+/** Whether one member's message can stand for the others of its group. */
+export const getsGroupAsOne = (address: Address, config: RoutingConfig): boolean =>
+  findPerGroup(address, config) !== undefined || isPager(address, config);
+
 /** The channel's current name, following renames; null if it was deleted. */
 export function currentChannel(stored: Address, { channels }: RoutingConfig): string | null {
   if (channels.has(stored.channel) || stored.former !== undefined) return stored.channel;

@@ -86,10 +86,10 @@ function takeOver(
 ): AlertState {
   const { key } = warning.facts;
   const receivers = warning.receivers.map((one) => {
-    if (!isFiring(one) || !tracksKeys(one, config)) return one;
+    if (!isFiring(one) || isDeduplicated(one) || !tracksKeys(one, config)) return one;
     return config.channels.get(one.channel)?.isProgram
       ? withNotified(one, { eventId: null })
-      : { ...one, knownAs: key };
+      : { ...one, knownAs: one.knownAs ?? key };
   });
   const acknowledged = warning.acknowledged && { ...warning.acknowledged, carriedFrom: key };
   return {
@@ -138,8 +138,10 @@ function withoutServed(
   const isServed = (one: Receiver): boolean => {
     const theirs = receiversOf(incident).find((other) => addressOf(other) === addressOf(one));
     if (!isFiring(one) || theirs === undefined) return false;
-    if (tracksKeys(one, config)) return theirs.knownAs === warning.facts.key;
-    return !isPending(theirs) || isDeduplicated(one);
+    if (isDeduplicated(one)) return true;
+    if (!tracksKeys(one, config)) return !isPending(theirs);
+    // The incident may have passed the key on to another member of its group.
+    return theirs.knownAs === (one.knownAs ?? warning.facts.key);
   };
   if (!warning.receivers.some(isServed)) return warning;
   return withReceivers(

@@ -8,8 +8,15 @@
  */
 import { isWorse } from '../../severity.ts';
 import { endAck } from '../escalation/acknowledgement.ts';
-import { escalationStart, planNextPage, skipToStep, stopClock } from '../escalation/clock.ts';
+import {
+  escalationStart,
+  planNextPage,
+  skipToStep,
+  startClock,
+  stopClock,
+} from '../escalation/clock.ts';
 import { awaitsHandover, endHandover } from '../escalation/handover.ts';
+import { wakes } from '../holds/inhibition.ts';
 import { followPause } from '../holds/pause.ts';
 import {
   CALM,
@@ -52,9 +59,32 @@ export function joinEpisode(turn: Turn, outage: AlertState): AlertState {
 /** Call before the monitor's outage is notified. */
 export function notifyOfEpisode(turn: Turn, key: string): void {
   followOutage(turn, key);
+  const before = turn.alerts.get(key);
   notify(turn, key);
+  if (before !== undefined) startWithFirstPage(turn, before);
   // The first notification has started the clock.
   followOutage(turn, key);
+}
+
+/**
+ * The first page of an episode often leaves late: it waits behind the last recovery, or for the next outage. The person whom it
+ * wakes gets the whole time of their step all the same. `before`: the flapping alert before it was notified.
+ */
+function startWithFirstPage(turn: Turn, before: AlertState): void {
+  const { alerts, batches, config, atMs } = turn;
+  const findWoken = (alert: AlertState | undefined) =>
+    listResponders(alert).find((one) => isFiring(one) && wakes(one.channel, config));
+  const episode = alerts.get(before.facts.key);
+  const first = findWoken(episode);
+  if (episode === undefined || first === undefined || findWoken(before) !== undefined) return;
+  if ((episode.escalated ?? episode.escalatesFromMs) !== undefined) return;
+  const startMs = (batches.get(first.group)?.readyAtMs ?? atMs) - first.afterMs;
+  if (startMs <= (escalationStart(episode, first) ?? Infinity)) return;
+  setAlert(
+    turn,
+    mapReceivers(episode, (one) => startClock(one, startMs)),
+  );
+  notify(turn, before.facts.key);
 }
 
 /** Brings a flapping alert and its monitor's present outage into line. */
@@ -129,7 +159,8 @@ function withKnowledgeOf(episode: AlertState, outage: AlertState, turn: Turn): A
       return receiver;
     const isAnswered = outage.acknowledged !== null && findPerGroup(receiver, config) !== undefined;
     if (!isAnswered && config.channels.get(channel)?.isCall !== true) return receiver;
-    const firing = asFiring({ ...receiver, hold: null }, outage.newest, lastNotifiedAt(theirs));
+    const timed = startClock(receiver, escalationStart(episode, theirs) ?? atMs);
+    const firing = asFiring({ ...timed, hold: null }, outage.newest, lastNotifiedAt(theirs));
     const told = withNotified(firing, { ack: isAnswered ? 'current' : 'none' });
     return planNextPage(outage, awaitsHandover(episode, theirs) ? told : endHandover(told), atMs);
   });

@@ -3,6 +3,7 @@ import { restartClock } from '../escalation/clock.ts';
 import {
   CALM,
   calmDown,
+  findFlappingVerdict,
   findNotifiedVerdict,
   flappingFacts,
   noteChange,
@@ -15,6 +16,7 @@ import type { AlertChange, AlertFacts } from '../model/facts.ts';
 import { flappingKey } from '../model/kinds.ts';
 import { isFiring, isUnrouted, resetReceiver, withNotified } from '../model/receiver.ts';
 import { enqueue, readVerdict } from '../notifications/enqueue.ts';
+import { isPager } from '../receivers/destinations.ts';
 import { newAlert } from '../receivers/settings.ts';
 import { isWatched, putAlert, type Turn } from '../turn-state.ts';
 
@@ -82,12 +84,16 @@ export function restateFlapping(turn: Turn, [monitor, memory]: [string, MonitorM
   const verdict = readVerdict(turn, monitor);
   for (const receiver of alert.receivers) {
     if (!isFiring(receiver) || (isUnrouted(receiver) && verdict !== 'up')) continue;
-    if (findNotifiedVerdict(memory, receiver.channel) === verdict) continue;
+    const told = [findNotifiedVerdict, findFlappingVerdict].map((find) =>
+      find(memory, receiver.channel),
+    );
+    if (told.every((one) => one === verdict)) continue;
     // A receiver must not go on believing in an outage, so "up" passes a silence, as a recovery does.
     if (verdict !== 'up' && turn.suppressAlert(alert, receiver) !== null) continue;
     // Once somebody has answered, nobody is called.
     if (alert.acknowledged !== null && turn.config.channels.get(receiver.channel)?.isCall) continue;
-    if (suppressInQuietHours(receiver, alert.facts, atMs) === null)
+    const closesIncident = verdict === 'up' && isPager(receiver, turn.config);
+    if (closesIncident || suppressInQuietHours(receiver, alert.facts, atMs) === null)
       enqueue(turn, alert, receiver, 'updated');
   }
 }

@@ -8,6 +8,7 @@ import { withoutSpared } from '../holds/stages.ts';
 import { isDone, type AlertState } from '../model/alert.ts';
 import { describeBatch, summariseGroups } from '../notifications/group-news.ts';
 import { notify } from '../notifications/notify.ts';
+import { followPagers } from '../notifications/pager-keys.ts';
 import { sendBatch } from '../notifications/send.ts';
 import { withdrawPages } from '../notifications/withdraw.ts';
 import { hasNewTeam, upToDate } from '../receivers/settings.ts';
@@ -97,6 +98,8 @@ export const STEPS: readonly Step[] = [
     setAll(turn, alerts);
     for (const ms of timersMs) wakeAt(turn, ms, wave[0]);
   }),
+  // Waves and acknowledgements are final, so this finds the members that a pager's incident no longer rings for.
+  step('follow pagers', eachWave, followPagers),
   // An outage takes its clock from its monitor's flapping alert, so those go first.
   step('notify of flapping', eachFlapping, notifyOfEpisode),
   // All state is final, so this finds what time and ended holds have made due.

@@ -19,6 +19,7 @@ import type { RoutingInput, RoutingOutput, RoutingStore } from './store.ts';
 import { hasChanges } from '../../messages/alerts-table.ts';
 import { writeFlapping } from '../../messages/kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from '../../messages/kinds/incident.ts';
+import { isWarning } from '../../messages/kinds/warning.ts';
 import { messageOf } from '../../messages/message.ts';
 import type { AlertMessage } from '../../messages/story.ts';
 import { withCurrentFigures } from '../../alerting/slo/open-burns.ts';
@@ -259,6 +260,7 @@ export async function writeMessages(
   );
   const link = await loadToolLinks(all, state, input, links);
   const writeFully = ({ item, message }: Notification): AlertMessage => {
+    if (isWarning(message)) return { ...message, key: item.knownAs ?? message.key };
     if (!isIncident(message)) return message;
     if (item.alert === message.incident) return asKnown(complete(message), item);
     const alert = state.alerts.get(item.alert) ?? before.alerts.get(item.alert);

@@ -4,6 +4,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { pruneFormers } from '../../../src/recipients/channels/former-table.ts';
 import type { List } from '../../support/api-client.ts';
+import { failAt } from '../../support/fail-at.ts';
 import { startInboxes } from '../../support/inboxes.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
 import { status } from '../../support/receiver.ts';
@@ -191,4 +192,37 @@ test('a page that never arrived goes to the corrected address once', async () =>
   await recover('mail');
   expect(types('fixed')).toEqual(['incident.opened', 'incident.resolved']);
   expect(types('typo')).not.toContain('incident.resolved');
+});
+
+test('one fault is one incident at each pager, which names its members and is closed with the last', async () => {
+  const apiUrl = new URL(receiver.url).origin;
+  const opsgenie = { id: 'genie', type: 'opsgenie', apiKey: 'a'.repeat(32), apiUrl };
+  await write(pager('pd-rack', '9'), opsgenie, webhook('hook-rack'));
+  await route(['pd-rack', 'genie', 'hook-rack']);
+  const ids = ['rack-1', 'rack-2', 'rack-3'];
+  for (const id of ids) await network.watch(id);
+  const keys: string[] = [];
+  for (const id of ids) {
+    network.behave(id, failAt('192.0.2.77'));
+    await network.trigger(id);
+    keys.push((await api.incidentOf(id, 'open')).id);
+    await delivered();
+  }
+  const triggers = receiver.messages.filter(({ body }) => body['dedup_key'] === keys[0]);
+  expect(triggers.at(-1)!.body).toMatchObject({
+    payload: { custom_details: { 'Also down': 'rack-2, rack-3' } },
+  });
+  const notes = receiver.messages.filter(({ path }) => path.includes(`${keys[0]}/notes`));
+  expect(notes.at(-1)!.body['note']).toContain('Also down: rack-2, rack-3');
+
+  await network.trigger('rack-1', 'up');
+  await api.verdict('rack-1', 'up');
+  await delivered();
+  await call('POST', `/v1/alerts/${keys[1]}/ack`, {});
+  await delivered();
+  await recover(ids);
+  expect(pages('9')).toEqual({ [keys[0]!]: 'trigger trigger trigger acknowledge resolve' });
+  const closed = receiver.messages.filter(({ path }) => /\/v2\/alerts\/.*\/close/.test(path));
+  expect(closed.map(({ path }) => path.split('/')[3])).toEqual([keys[0]]);
+  expect(types('hook-rack').filter((type) => type === 'incident.opened')).toHaveLength(3);
 });
