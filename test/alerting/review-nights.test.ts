@@ -1,6 +1,5 @@
 /** The review's counts equal the inboxes of the simulated nights, whose messages the coordinator writes and reads back. */
 import { findPages, readSends } from '@trustmonitor/alerting';
-import * as router from '@trustmonitor/alerting/routing';
 import {
   DAY_MS,
   formatTimestamp,
@@ -18,6 +17,7 @@ import { incidentMessage } from '../../packages/coordinator/test/support/message
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { invite } from '../../packages/coordinator/test/support/people.ts';
 import { callOk } from '../../packages/coordinator/test/support/sources.ts';
+import { recording, type Turn } from '../sim/holds/delivery.ts';
 import { drawBatching, playMix } from '../sim/holds/mix.ts';
 import { NIGHTS, playNight, type Name } from '../sim/holds/nights.ts';
 import { CHANNELS } from '../sim/holds/people.ts';
@@ -41,22 +41,10 @@ function findStoredId(channel: string): string {
   return user === undefined ? channel : `person-${name}-${user.id.slice(-8)}-${way}`;
 }
 
-interface Turn {
-  readonly given: Parameters<Router['route']>;
-  readonly routed: router.Routed;
-}
-
 function record(play: (by: Router) => void): Turn[] {
   const turns: Turn[] = [];
-  play({
-    ...router,
-    route(...given) {
-      const routed = router.route(...given);
-      if (routed.sends.length + given[1].news.length > 0) turns.push({ given, routed });
-      return routed;
-    },
-  });
-  return turns;
+  play(recording(turns));
+  return turns.filter(({ given, routed }) => routed.sends.length + given[1].news.length > 0);
 }
 
 /** Stores the night's messages as delivered, on a recent day. */

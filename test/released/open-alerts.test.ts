@@ -102,7 +102,8 @@ test.skipIf(because(NOT_BUILT, network === null))(
 
     const spread = ['is down from', 'is down', 'is up again'];
     expect(IDS.slice(0, -1).map(readInboxes)).toEqual([
-      { texts: ['is down', 'is up again'], pages: ['trigger resolve'] },
+      // The second trigger names the dependent, under the same key.
+      { texts: ['is down', 'is up again'], pages: ['trigger trigger resolve'] },
       {
         texts: ['is down from', 'is up again'],
         pages: ['trigger resolve'],

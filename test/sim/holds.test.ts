@@ -136,7 +136,9 @@ test('random mixes, with edits and restarts during the outage', { timeout: 900_0
 });
 
 test('the mixes without rare moves that have found a fault', () => {
-  const seeds = [995, 1_251, 2_488, 2_634, 2_799, 50_648, 51_089, 52_326, 52_505, 52_756, 87_619_224, 87_619_571];
+  const seeds = [
+    995, 1_251, 2_488, 2_634, 2_799, 50_648, 51_089, 52_326, 52_505, 52_756, 87_619_224, 87_619_571,
+  ];
   expect([...seeds, ...KEPT_SEEDS].flatMap((seed) => mix(seed))).toEqual([]);
 });
 

@@ -1,10 +1,8 @@
 /** The judge of nights refuses each of these faults, planted in the router's source. */
-import { build } from 'esbuild';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { playNight, type Name } from './holds/nights.ts';
+import { plant } from './holds/plant.ts';
 import type { Router } from './holds/world.ts';
 
 const SOURCE = join(import.meta.dirname, '../../packages/alerting/src');
@@ -40,7 +38,7 @@ const FAULTS: Fault[] = [
   ['a composite takes its members’ steps away', 'routing/receivers/find-receivers.ts', '...listStepsOfSpares(facts, config),', '', 'a composite without an escalation', 'not escalated'],
   ['a composite takes a member out of another’s group', 'routing/grouping/incident-groups.ts', 'isOpen(one) && !keys.has(one.facts.key)', 'false', 'the first of two composites that share a member is acknowledged', 'acknowledgement left out: chat for shared'],
   ['a page is sent after the recovery', 'routing/notifications/withdraw.ts', 'if (over !== null ||', 'if (', 'an outage ends while its page waits', 'woken for what is over'],
-  ['a group’s page ends with its first member', 'routing/notifications/withdraw.ts', 'if (heir !== undefined) passOn(turn, heir, page);', '', 'one of two outages ends while their page waits', 'woken late'],
+  ['a group’s page ends with its first member', 'routing/notifications/withdraw.ts', 'if (heir !== undefined) passOn(turn, heir, page, standsFor);', '', 'one of two outages ends while their page waits', 'woken late'],
   ['deploys count towards flapping', 'routing/turn/flapping-alerts.ts', 'isAnnounced ? {', 'false ? {', 'an outage after three deploys', 'not flapping'],
   ['nobody hears that an acknowledged outage has grown', 'routing/holds/suppression.ts', 'joined?.openedAtMs ?? Infinity', 'Infinity', 'what was acknowledged by day grows at night', 'growth not told'],
   ['a silence holds a recovery', 'routing/holds/stages.ts', 'alert.over === null ? suppressAlert(alert, context) : null', 'suppressAlert(alert, context)', 'an outage ends in its silence', 'late end'],
@@ -59,40 +57,13 @@ const FAULTS: Fault[] = [
   ['a pager’s incident is passed on without its key', 'routing/notifications/pager-keys.ts', 'knownAs: receiver.knownAs ?? alert.facts.key', 'knownAs: undefined', 'the first site of a host recovers, and the rest are acknowledged', 'no end: pager'],
 ];
 
-async function plant(file: string, from: string, to: string): Promise<Router> {
-  const path = join(SOURCE, file);
-  const parts = readFileSync(path, 'utf8').split(from);
-  expect(parts, `${file} must have "${from}" once`).toHaveLength(2);
-  const { outputFiles } = await build({
-    stdin: {
-      contents: `export { route, splitOff } from './routing/index.ts'; export { applyHours } from './index.ts';`,
-      resolveDir: SOURCE,
-    },
-    bundle: true,
-    packages: 'external',
-    format: 'cjs',
-    write: false,
-    plugins: [
-      {
-        name: 'plant',
-        setup: (plugin) =>
-          plugin.onLoad({ filter: /\.ts$/ }, (one) =>
-            one.path === path ? { contents: parts.join(to), loader: 'ts' } : undefined,
-          ),
-      },
-    ],
-  });
-  const module = { exports: {} };
-  // oxlint-disable-next-line typescript/no-implied-eval -- runs the bundle that was just built
-  const run = new Function('module', 'require', outputFiles[0]!.text) as (
-    ...all: unknown[]
-  ) => void;
-  run(module, createRequire(path));
-  return module.exports as Router;
-}
+const ENTRY = {
+  contents: `export { route, splitOff } from './routing/index.ts'; export { applyHours } from './index.ts';`,
+  resolveDir: SOURCE,
+};
 
 test.for(FAULTS)('%s', async ([, file, from, to, night, breach]) => {
-  const broken = await plant(file, from, to);
+  const broken = await plant<Router>(ENTRY, { path: join(SOURCE, file), from, to });
   expect(() => {
     const breaches = playNight(night, broken);
     if (breaches.length > 0) throw new Error(breaches.join());

@@ -98,7 +98,12 @@ test.for<[string, Router, Name, string]>([
     'nobody answers',
     'no end: ada-text',
   ],
-  ['sends each recovery a minute late', sendingEndsLate(), 'a host recovers site by site', 'late end: ada-text'],
+  [
+    'sends each recovery a minute late',
+    sendingEndsLate(),
+    'a host recovers site by site',
+    'late end: ada-text',
+  ],
   [
     'calls once more',
     withSends((send) => repeat(send, send.items[0]?.step === 'escalated' ? 2 : 1)),

@@ -12,8 +12,6 @@ export interface Watched extends Target {
   host?: string | undefined;
   facts?: Partial<AlertFacts>;
   intervalMs?: number;
-  /** A silence stays in the settings after it has expired. */
-  silencedUntilMs?: number;
   planned?: boolean;
   isQuiet?: boolean;
   /** Its quiet hours let a critical alert pass. */
@@ -29,7 +27,9 @@ interface Now {
 
 const QUIET = { quietHours: { from: '00:00', to: '05:00', timezone: 'UTC' } };
 const BELOW_CRITICAL = { quietHours: { ...QUIET.quietHours, minSeverity: 'critical' } } as const;
-const OWN_ALERTS = [{ notify: 'rotation:primary', afterMs: 0, remindEveryMs: null, onResolve: true }];
+const OWN_ALERTS = [
+  { notify: 'rotation:primary', afterMs: 0, remindEveryMs: null, onResolve: true },
+];
 const ALWAYS = { fromMs: 0, untilMs: Date.parse('2080-01-01T00:00:00Z') };
 
 export const select = ({ id, client, team, route, isQuiet, isQuietBelowCritical }: Watched) => ({

@@ -16,7 +16,8 @@ export function* tellsTheEnd({ moments, batchMs }: Night) {
       if (by === 'pager') continue;
       if (says === 'down') awaited.set(`${inbox} of ${key}`, message);
       // Nobody is called with good news.
-      if (says === 'down' && key.startsWith('flapping/') && by !== 'call') misled.set(`${inbox} of ${key}`, message);
+      if (says === 'down' && key.startsWith('flapping/') && by !== 'call')
+        misled.set(`${inbox} of ${key}`, message);
       if (says === 'up' || says === 'other') misled.delete(`${inbox} of flapping/${names[0]}`);
       if (says !== 'up') continue;
       for (const [name, one] of awaited) {
@@ -24,11 +25,21 @@ export function* tellsTheEnd({ moments, batchMs }: Night) {
         if (one.inbox === inbox && (one.key === key || isOfGroup)) awaited.delete(name);
       }
     }
-    const over = [...awaited].flatMap(([name, { key, names: [id = ''] }]) => {
-      if (key.startsWith('flapping/') || isDown(key)) return [];
-      const mayWait = listLinked(moment, id).some((one) => one.holdsRecovery || (one.down && one.id !== id));
-      return mayWait ? [] : name;
-    });
+    const over = [...awaited].flatMap(
+      ([
+        name,
+        {
+          key,
+          names: [id = ''],
+        },
+      ]) => {
+        if (key.startsWith('flapping/') || isDown(key)) return [];
+        const mayWait = listLinked(moment, id).some(
+          (one) => one.holdsRecovery || (one.down && one.id !== id),
+        );
+        return mayWait ? [] : name;
+      },
+    );
     const up = [...misled.values()].flatMap(({ inbox, key, names: [id] }) => {
       const { down, holdsRecovery, lastOutage } = find(moment, id)!;
       return down || holdsRecovery ? [] : `${inbox} of ${key} after ${lastOutage}`;

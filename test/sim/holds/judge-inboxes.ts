@@ -1,6 +1,15 @@
 /** The judge's rules on each inbox that a route names, and not only on the people who are woken. */
 import { isSpare, listLinked } from './known.ts';
-import { AT_ONCE_MS, find, RecentOutages, SETTLE_MS, Timers, type Moment, type Night, type Target } from './night.ts';
+import {
+  AT_ONCE_MS,
+  find,
+  RecentOutages,
+  SETTLE_MS,
+  Timers,
+  type Moment,
+  type Night,
+  type Target,
+} from './night.ts';
 
 const isOwed = (one: Target, { targets }: Moment): boolean =>
   one.down !== undefined &&
@@ -31,7 +40,8 @@ export function* reachesEachInbox({ moments, batchMs }: Night) {
       const isChanged = changes.some(({ id }) => id === null || id === one.id);
       if (!isOwed(one, moment) || isChanged || !isAlone()) sinceMs.delete(one.id);
       else if (!sinceMs.has(one.id)) sinceMs.set(one.id, atMs);
-      const waitedMs = atMs - Math.max(sinceMs.get(one.id) ?? atMs, backAtMs, one.down?.sinceMs ?? 0);
+      const waitedMs =
+        atMs - Math.max(sinceMs.get(one.id) ?? atMs, backAtMs, one.down?.sinceMs ?? 0);
       for (const [inbox, afterMs] of one.inboxes ?? [])
         if (waitedMs > afterMs + AT_ONCE_MS + batchMs && !told.has(`${inbox} ${one.down!.key}`))
           yield `not reached: ${inbox} for ${one.id}`;
@@ -57,7 +67,8 @@ export function* tellsTheWebhook({ moments, batchMs }: Night) {
       else open.set(key, names[0]!);
     }
     const untold = targets.filter((one) => {
-      if (!isOwed(one, moment) || !one.inboxes?.has('webhook') || open.has(one.down!.key)) return false;
+      if (!isOwed(one, moment) || !one.inboxes?.has('webhook') || open.has(one.down!.key))
+        return false;
       if (one.symptomOf !== undefined || one.needs.length > 0) return false;
       return !listLinked(moment, one.id).some(({ ack, members }) => ack ?? members.length > 0);
     });
@@ -65,9 +76,15 @@ export function* tellsTheWebhook({ moments, batchMs }: Night) {
       const { down, holdsRecovery } = find(moment, id)!;
       return down?.key !== key && !holdsRecovery;
     });
-    for (const id of openings!.listOverdue(moment, untold.map((one) => one.id)))
+    for (const id of openings!.listOverdue(
+      moment,
+      untold.map((one) => one.id),
+    ))
       yield `not reached: webhook for ${id}`;
-    for (const key of ends!.listOverdue(moment, over.map(([one]) => one)))
+    for (const key of ends!.listOverdue(
+      moment,
+      over.map(([one]) => one),
+    ))
       yield `late end: webhook of ${key}`;
   }
   for (const key of open.keys()) yield `no end: webhook of ${key}`;

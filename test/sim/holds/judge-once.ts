@@ -33,10 +33,18 @@ interface Woken {
 }
 
 const isAfter = (change: Placed, { atMs, place }: Waking): boolean =>
-  change.place > place || change.atMs > atMs || (change.outlastsPage === true && change.atMs === atMs);
+  change.place > place ||
+  change.atMs > atMs ||
+  (change.outlastsPage === true && change.atMs === atMs);
 
 /** A change is a reason once, and not for long. It outlasts a waking only if it can have started the steps again. */
-function findReason(woken: Woken, changes: readonly Placed[], moment: Moment, id: string, night: Night) {
+function findReason(
+  woken: Woken,
+  changes: readonly Placed[],
+  moment: Moment,
+  id: string,
+  night: Night,
+) {
   const linked = listLinked(moment, id);
   return changes.find((change) => {
     if (woken.spent.includes(change) || !isAfter(change, woken.first)) return false;
@@ -44,7 +52,9 @@ function findReason(woken: Woken, changes: readonly Placed[], moment: Moment, id
     const ageMs = moment.atMs - Math.max(change.atMs, moment.backAtMs) - night.batchMs;
     // The clock of a flapping monitor stands still while it is up.
     if (find(moment, id)?.isFlapping) return isAfter(change, woken.last) || ageMs < PATIENCE_MS;
-    return ageMs < (isAfter(change, woken.last) ? PATIENCE_MS : night.stepMs + night.callMs + AT_ONCE_MS);
+    return (
+      ageMs < (isAfter(change, woken.last) ? PATIENCE_MS : night.stepMs + night.callMs + AT_ONCE_MS)
+    );
   });
 }
 
@@ -58,7 +68,12 @@ class FlappingNews {
     if (says === 'up' || says === 'other') this.#told.delete(state);
     if (says !== 'down' || down === undefined || !isFlapping) return false;
     const hasLasted = by !== 'call' && moment.atMs - down.sinceMs >= LASTS_MS;
-    const news = key === down.key ? (hasLasted ? [`${inbox} ${key}`] : []) : [`${inbox} flaps ${down.episode}`];
+    const news =
+      key === down.key
+        ? hasLasted
+          ? [`${inbox} ${key}`]
+          : []
+        : [`${inbox} flaps ${down.episode}`];
     const isNews = [state, ...news].some((one) => !this.#told.has(one));
     for (const one of [state, ...news]) this.#told.add(one);
     return isNews;
@@ -86,7 +101,8 @@ export function* wakesOnce(night: Night) {
       if (!rings || down === undefined || isRepeated || (isSummary && by === 'text')) continue;
       const keys = [about, `${inbox} for ${down.faults[0]} ${key === down.key}`];
       const [own, ofFault] = keys.map((one) => woken.get(one));
-      const isDue = (one: Woken | undefined): boolean => moment.atMs >= (one?.reminderAtMs ?? Infinity);
+      const isDue = (one: Woken | undefined): boolean =>
+        moment.atMs >= (one?.reminderAtMs ?? Infinity);
       const known = own ?? ofFault;
       const needsReason = known !== undefined && !isDue(own) && !isDue(ofFault) && !isNews;
       const reason = needsReason ? findReason(known, changes, moment, id, night) : undefined;

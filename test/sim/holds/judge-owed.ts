@@ -1,6 +1,16 @@
 /** The judge's rules on who is owed a page, and when. A page that cannot be sent yet is put off, and never forgiven. */
 import { isKnown, isSpare } from './known.ts';
-import { AT_ONCE_MS, find, isWaking, PATIENCE_MS, RecentOutages, SETTLE_MS, type Moment, type Night, type Target } from './night.ts';
+import {
+  AT_ONCE_MS,
+  find,
+  isWaking,
+  PATIENCE_MS,
+  RecentOutages,
+  SETTLE_MS,
+  type Moment,
+  type Night,
+  type Target,
+} from './night.ts';
 
 /** How long each episode has been down in all, while a page was owed and the server was there. */
 class Waits {
@@ -89,8 +99,7 @@ function* wakesPunctually({ moments, stepMs, batchMs }: Night, count: number, br
       ({ ack, needs, members }) => !ack && needs.length + members.length === 0,
     );
     for (const one of targets) {
-      const isAlone =
-        isUntouched || recent.isAlone(one, targets);
+      const isAlone = isUntouched || recent.isAlone(one, targets);
       const isPlain = !one.isFlapping && !one.isWarning && !isSpare(one, targets);
       const isHeard = wakings.list(one).length >= count && !wakings.isResumed(one);
       if (!isAskedFor(one) || one.toWake! < count || !isAlone || !isPlain || isHeard)
@@ -212,7 +221,8 @@ export function* keepsSteps({ moments, stepMs, callMs }: Night) {
       if (person === undefined || isSummary || saysWhoHasIt) continue;
       const [episode, ...others] = names.map((id) => find(moment, id)?.down?.episode);
       const isSecond = person !== onCall;
-      const dueMs = (isSecond ? stepMs : 0) + (by === 'call' && !failed.has(`${person}-text`) ? callMs : 0);
+      const dueMs =
+        (isSecond ? stepMs : 0) + (by === 'call' && !failed.has(`${person}-text`) ? callMs : 0);
       const isRepeat = reached.has(episode) || reached.has(`${inbox} ${episode}`);
       if (!isRepeat && atMs - (startsMs.get(episode) ?? -Infinity) < dueMs)
         yield `woken early: ${inbox} for ${key}`;

@@ -87,7 +87,10 @@ export function* stopsThePager(night: Night) {
       const isAnswered = about.every(({ ack, hasPager }) => ack === 'binding' && hasPager);
       return incident.inbox === 'pager' && !incident.isTaken && about.length > 0 && isAnswered;
     });
-    for (const key of timers.listOverdue(moment, ringing.map(({ key }) => key)))
+    for (const key of timers.listOverdue(
+      moment,
+      ringing.map(({ key }) => key),
+    ))
       yield `not stopped: pager for ${key}`;
   }
 }
@@ -100,10 +103,15 @@ export function* closesThePager(night: Night) {
     const overdue = Map.groupBy(
       incidents.filter((incident) => !moment.targets.some((one) => isAbout(incident, one))),
       ({ key, subject }) =>
-        key.startsWith('flapping/') ? 2 : Number(listLinked(moment, subject).some(({ down }) => down)),
+        key.startsWith('flapping/')
+          ? 2
+          : Number(listLinked(moment, subject).some(({ down }) => down)),
     );
     for (const [i, timers] of limits.entries()) {
-      const names = (overdue.get(i) ?? []).map(({ inbox, key, subject }) => `${inbox} for ${key}${i === 2 ? ` after ${find(moment, subject)?.lastOutage}` : ''}`);
+      const names = (overdue.get(i) ?? []).map(
+        ({ inbox, key, subject }) =>
+          `${inbox} for ${key}${i === 2 ? ` after ${find(moment, subject)?.lastOutage}` : ''}`,
+      );
       for (const name of timers.listOverdue(moment, names)) yield `left open: ${name}`;
     }
     left = incidents;
@@ -121,7 +129,9 @@ export function* namesEachAtThePager(night: Night) {
       const linked = listLinked(moment, one.id);
       if (linked.some(({ id, ack, down }) => down && (ack ?? one.needs.includes(id)))) return false;
       if (linked.some(({ members, down }) => down && members.includes(one.id))) return false;
-      return !incidents.some((each) => each.inbox === 'pager' && !each.isTaken && isAbout(each, one));
+      return !incidents.some(
+        (each) => each.inbox === 'pager' && !each.isTaken && isAbout(each, one),
+      );
     };
     const unnamed = moment.targets.filter(isUnnamed).map(({ id }) => id);
     for (const id of timers.listOverdue(moment, unnamed)) yield `not at the pager: ${id}`;

@@ -14,7 +14,12 @@ import {
   wakesFirst,
   wakesSecond,
 } from './judge-owed.ts';
-import { closesThePager, namesEachAtThePager, ringsThePager, stopsThePager } from './judge-pager.ts';
+import {
+  closesThePager,
+  namesEachAtThePager,
+  ringsThePager,
+  stopsThePager,
+} from './judge-pager.ts';
 import { find, findEarliestDue, isWaking, PATIENCE_MS, type Night } from './night.ts';
 
 export function judge(night: Night): string[] {
@@ -61,7 +66,8 @@ function* keepsQuiet(night: Night) {
       if (!saysWhoHasIt) yield `acknowledgement left out: ${inbox} for ${key}`;
       if (by === 'chat' || isSummary) continue;
       const isFirstWay = by === 'text' || moment.failing.includes(`${person}-text`);
-      if (isFirstWay && person === onCall && briefed?.has(`${by} ${key}`) === false) briefed.add(`${by} ${key}`);
+      if (isFirstWay && person === onCall && briefed?.has(`${by} ${key}`) === false)
+        briefed.add(`${by} ${key}`);
       else yield `woken again: ${inbox} for ${key}`;
     }
   }

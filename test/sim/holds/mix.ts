@@ -35,10 +35,15 @@ export function playMix(seed: number, world: World): Night {
   );
   const rare = new Rng(seed, 'rare moves');
   const rarePlays = Array.from({ length: world.hasRareMoves ? rare.between(1, 2) : 0 }, () =>
-    rare.pick(Object.values(RARE_MOVES))(world, rare.chance(0.6) ? 'shop' : rare.pick(world.ids), rare.pick(ROUTES)),
+    rare.pick(Object.values(RARE_MOVES))(
+      world,
+      rare.chance(0.6) ? 'shop' : rare.pick(world.ids),
+      rare.pick(ROUTES),
+    ),
   );
   for (let i = 0; i < 20; i++) {
-    for (const play of rarePlays) if (rare.chance(i < 2 ? 0.5 : 0.08)) play[i < 2 || rare.chance(0.5) ? 'start' : 'stop']?.();
+    for (const play of rarePlays)
+      if (rare.chance(i < 2 ? 0.5 : 0.08)) play[i < 2 || rare.chance(0.5) ? 'start' : 'stop']?.();
     if (i === 2) world.fail('shop');
     else if (rng.chance(0.5)) rng.pick(plays)[rng.chance(0.75) ? 'start' : 'stop']?.();
     else rng.pick(EDITS)(world, rng.pick(world.ids), rng.pick(ROUTES));

@@ -16,7 +16,15 @@ export type Move = (world: World, id: string, route: Route) => Play;
 const NOTHING: Play = { start: () => undefined };
 
 const toggle =
-  (flag: 'planned' | 'isQuiet' | 'isUnobserved' | 'isDrained' | 'isQuietBelowCritical' | 'hasOwnAlerts'): Move =>
+  (
+    flag:
+      | 'planned'
+      | 'isQuiet'
+      | 'isUnobserved'
+      | 'isDrained'
+      | 'isQuietBelowCritical'
+      | 'hasOwnAlerts',
+  ): Move =>
   (world, id) => ({
     start: () => world.edit(id, { [flag]: true }),
     stop: () => world.edit(id, { [flag]: false }),
@@ -110,7 +118,14 @@ export const RARE_MOVES: Readonly<Record<string, Move>> = {
   'dependency with a failing pager': (world, id) => {
     const { other, start } = MOVES['dependency']!(world, id, 'pages') as Required<Play>;
     const pager = breakInbox('pager')(world, id, 'pages');
-    return { ...pager, other, start: () => (pager.start(), start()) };
+    return {
+      ...pager,
+      other,
+      start() {
+        pager.start();
+        start();
+      },
+    };
   },
   'dependency with a pager': (world, id) => MOVES['dependency']!(world, id, 'pages'),
   'quiet hours below critical': toggle('isQuietBelowCritical'),
@@ -123,11 +138,14 @@ export const RARE_MOVES: Readonly<Record<string, Move>> = {
     if (!isPlain(world, id) || isMember(world, id)) return NOTHING;
     const play = MOVES['dependency']!(world, id, route === 'wakes' ? 'pages' : route);
     world.edit(play.other!, { facts: PARTIAL });
-    world.edit(id, { facts: { ...PARTIAL, regionsDown: route === 'rings' ? ['eu'] : ['eu', 'us'] } });
+    world.edit(id, {
+      facts: { ...PARTIAL, regionsDown: route === 'rings' ? ['eu'] : ['eu', 'us'] },
+    });
     return play;
   },
   'alert of several'(world, id, route) {
-    if (!isPlain(world, id) || isMember(world, id) || world.get(id).needs.length > 0) return NOTHING;
+    if (!isPlain(world, id) || isMember(world, id) || world.get(id).needs.length > 0)
+      return NOTHING;
     const about = ['left', 'right'].map((name) => addOther(world, name, route).other);
     world.edit(id, { about, facts: { kind: 'slo', verdict: null } });
     return MOVES['silence']!(world, about[0]!, route);

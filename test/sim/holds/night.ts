@@ -46,6 +46,8 @@ export interface Target {
   toWake?: number;
   /** People have silenced or planned it. */
   isMuted?: boolean;
+  /** A silence stays in the settings after it has expired. */
+  silencedUntilMs?: number;
   /** A person has acknowledged a message that showed it. `binding`: and nothing has happened that may end that. */
   ack?: 'binding' | 'given' | undefined;
 }

@@ -42,9 +42,18 @@ export function listInboxes(route: keyof typeof RULES, shift: number): Map<strin
     [`${who}-text`, ms],
     [`${who}-call`, ms + CALL_MS],
   ];
-  const [first, second] = [ofPerson(findOnCall(shift), 0), ofPerson(findOnCall(shift + 1), STEP_MS)];
+  const [first, second] = [
+    ofPerson(findOnCall(shift), 0),
+    ofPerson(findOnCall(shift + 1), STEP_MS),
+  ];
   const [pager, chat] = [['pager', 0] as const, ['chat', 0] as const];
-  const all = { wakes: [...first, ...second, pager, chat, ['webhook', 0] as const], rings: first, chats: [chat], missing: [], pages: [pager] };
+  const all = {
+    wakes: [...first, ...second, pager, chat, ['webhook', 0] as const],
+    rings: first,
+    chats: [chat],
+    missing: [],
+    pages: [pager],
+  };
   return new Map<string, number>(all[route]);
 }
 
@@ -80,7 +89,9 @@ export function readInbox({ channel: inbox, items }: Send, channels = CHANNELS):
     ),
     size: 1 + (item.others?.down ?? 0),
     isOfSeveral: item.others !== undefined,
-    isRepeated: items.slice(0, i).some((one) => one.alert === item.alert && readNews(one) === 'down'),
+    isRepeated: items
+      .slice(0, i)
+      .some((one) => one.alert === item.alert && readNews(one) === 'down'),
     isSummary: item.isSummary === true,
     saysWhoHasIt: item.ack !== undefined,
     reopens: item.reopens === true,

@@ -5,12 +5,11 @@ import { applyHours } from '@trustmonitor/alerting';
 import { goesWith } from './composites.ts';
 import { configure, select, type Watched } from './configure.ts';
 import { Episodes } from './episodes.ts';
-import type { Change, Moment, Night, Target } from './night.ts';
+import type { Change, Moment, Night } from './night.ts';
 import {
   CALL_MS,
   CHANNELS,
   findOnCall,
-  listInboxes,
   MINUTE,
   readInbox,
   REMIND_EVERY_MS,
@@ -18,6 +17,7 @@ import {
   WEBHOOK,
 } from './people.ts';
 import type { Setup } from './setup.ts';
+import { describeTargets, isOutage } from './truth.ts';
 
 export interface Router {
   readonly route: typeof route;
@@ -27,12 +27,7 @@ export interface Router {
 
 /** In this world a fault reaches all that it will within a minute. What breaks later is another. */
 const SPREAD_MS = MINUTE;
-const TO_WAKE = { wakes: 2, rings: 1, chats: 0, missing: 0, pages: 0 };
 const START_MS = Date.parse('2026-01-07T01:00:00Z');
-
-/** Any other alert, such as a warning, is a problem apart. */
-const isOutage = ({ facts = {} }: Watched): boolean =>
-  facts.kind === undefined || facts.regionsDown !== undefined;
 
 export const PARTIAL = { verdict: 'partial', severity: 'error', regionsDown: ['eu'] } as const;
 
@@ -245,7 +240,8 @@ export class World {
 
   #answer(one: Watched, isInherited: boolean, by = findOnCall(this.#shift)): void {
     this.#answered.add(one.down!.key);
-    if (!isInherited) this.#isAnsweredInFull.set(one.down!.episode, one.facts?.severity !== PARTIAL.severity);
+    if (!isInherited)
+      this.#isAnsweredInFull.set(one.down!.episode, one.facts?.severity !== PARTIAL.severity);
     this.#ackEndsMs.delete(one.down!.key);
     const ack = { by, isForGroup: true, ...(isInherited && { isInherited }) };
     this.#emit('acknowledged', one, { ack });
@@ -371,12 +367,17 @@ export class World {
       atMs <= this.#atMs ? 'due' : 'later',
     );
     this.#changes = later;
-    const { people = [], webhook = [], clients = [] } = Object.groupBy(routed.sends, ({ channel }) =>
+    const {
+      people = [],
+      webhook = [],
+      clients = [],
+    } = Object.groupBy(routed.sends, ({ channel }) =>
       CHANNELS.has(channel) ? 'people' : channel === WEBHOOK[0] ? 'webhook' : 'clients',
     );
+    const now = { atMs: this.#atMs, shift: this.#shift, isDay };
     this.#moments.push({
       atMs: this.#atMs,
-      targets: [...this.#targets.values()].map((one) => this.#describe(one, isDay)),
+      targets: describeTargets(this.#targets, this.#episodes, now),
       messages: people.flatMap((send) => readInbox(send)),
       toWebhook: webhook.flatMap((send) => readInbox(send)),
       toClients: clients,
@@ -395,30 +396,13 @@ export class World {
     if (this.#news.length > 0) this.#turn(config);
   }
 
-  /** The truth about it at this moment. */
-  #describe(one: Watched, isDay: boolean): Target {
-    const { id, facts, hasOwnAlerts, isDrained, about = [id] } = one;
-    const isQuiet = one.isQuiet === true || (one.isQuietBelowCritical === true && facts?.severity !== undefined);
-    const ofTree = isDay ? 'chats' : isQuiet ? 'missing' : one.route;
-    const route = isDrained ? 'missing' : hasOwnAlerts ? 'rings' : ofTree;
-    const isMuted = ({ silencedUntilMs = 0, planned = false }: Watched): boolean =>
-      this.#atMs < silencedUntilMs || planned;
-    const isMember = this.ids.some((other) => this.get(other).members.includes(id));
-    one.holdsRecovery ||= isQuiet || (one.isQuietBelowCritical === true && isMember);
-    return {
-      ...one,
-      toWake: TO_WAKE[route],
-      inboxes: listInboxes(route, this.#shift),
-      isMuted: about.every((each) => isMuted(this.get(each))),
-      isWarning: !isOutage(one),
-      isFlapping: this.#episodes.isFlapping(id, this.#atMs),
-      hasPager: !hasOwnAlerts && listInboxes(one.route, 0).has('pager'),
-      regions: facts?.regionsDown,
-    };
-  }
-
   #configure(): RoutingConfig {
-    const now = { edits: this.#edits, shift: this.#shift, ackEndsMs: this.#ackEndsMs, failing: this.#failing };
+    const now = {
+      edits: this.#edits,
+      shift: this.#shift,
+      ackEndsMs: this.#ackEndsMs,
+      failing: this.#failing,
+    };
     return configure(this.#targets, this.#setup, now);
   }
 }

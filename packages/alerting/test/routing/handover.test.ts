@@ -167,9 +167,16 @@ describe('a handover', () => {
       'waits for a silence, through an acknowledgement',
       onDuty('sms'),
       notify('rotation:ops'),
-      given(open('a'), onDuty('boss'), silence('a'), onDuty('sms'), ack('a')),
+      given(open('a'), onDuty('boss'), silence('a'), onDuty('sms'), ack('a', 'bo')),
       wait(),
       'sms reminder a after 3600 s',
+    ],
+    [
+      'is not told to the person who has acknowledged since',
+      onDuty('sms'),
+      notify('rotation:ops'),
+      given(open('a'), onDuty('boss'), silence('a'), onDuty('sms'), ack('a')),
+      wait(),
     ],
     [
       'tells a person who returns what has changed',

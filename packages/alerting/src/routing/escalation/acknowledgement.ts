@@ -27,7 +27,9 @@ export function acknowledge(
   const member = alert.member && { ...alert.member, wasAcknowledged: true as const };
   // A person who has taken over, and answers before a hold lets them be told, knows of the alert.
   const isAuthor = ({ channel }: Receiver): boolean =>
-    !acknowledged.isInherited && acknowledged.by !== undefined && config.channels.get(channel)?.owner === acknowledged.by;
+    !acknowledged.isInherited &&
+    acknowledged.by !== undefined &&
+    config.channels.get(channel)?.owner === acknowledged.by;
   return stopClock(
     mapReceivers({ ...alert, acknowledged, member }, (one) =>
       withAckEnded(isAuthor(one) ? endHandover(one) : one),

@@ -61,17 +61,21 @@ export async function storeHandover(tx: Queryable, handover: Handover): Promise<
     if (facts.kind !== 'flapping' || over !== null || alerts.has(facts.key) || !message) continue;
     alerts.set(facts.key, withStoredEvents(state, await insertRoutedEvent(tx, facts, message)));
   }
-  const state = {
-    alerts,
-    groups: withoutSent(stored, handover),
-    monitors: mergeMonitors(stored, handover),
-  };
+  const state = { alerts, ...mergeHandover(stored, handover) };
   await writeChanges(tx, stored, { state, ended: [] });
   await insertCarried(tx, handover.alerts);
   await raiseAlertTurn(tx);
 }
 
-function withoutSent(stored: RoutingState, handover: Handover): RoutingState['groups'] {
+type Kept = Pick<RoutingState, 'groups' | 'monitors'>;
+
+/** The batches and monitors that the router over PostgreSQL goes on from. */
+export const mergeHandover = (stored: Kept, handover: Kept): Kept => ({
+  groups: withoutSent(stored, handover),
+  monitors: mergeMonitors(stored, handover),
+});
+
+function withoutSent(stored: Kept, handover: Kept): RoutingState['groups'] {
   const groups = new Map(stored.groups);
   for (const [key, group] of stored.groups) {
     const sent = handover.groups.get(key)?.pending ?? [];
@@ -83,7 +87,7 @@ function withoutSent(stored: RoutingState, handover: Handover): RoutingState['gr
   return groups;
 }
 
-function mergeMonitors(stored: RoutingState, handover: Handover): Map<string, MonitorMemory> {
+function mergeMonitors(stored: Kept, handover: Kept): Map<string, MonitorMemory> {
   const monitors = new Map(stored.monitors);
   for (const [id, memory] of handover.monitors) {
     const known = stored.monitors.get(id);

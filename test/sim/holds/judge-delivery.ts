@@ -1,0 +1,97 @@
+/** Judges what arrived in a night, by the truth and by what the router had queued. */
+import { listLinked } from './known.ts';
+import { find, type Moment, type Night } from './night.ts';
+
+/** What one message says about one key. */
+export interface Arrival {
+  readonly atMs: number;
+  readonly inbox: string;
+  readonly key: string;
+  readonly action: 'open' | 'acknowledge' | 'close' | 'pulse';
+  readonly isPage: boolean;
+  /** The monitors that it names, its subject first. */
+  readonly names: readonly string[];
+  /** Its type and its time. */
+  readonly news: string;
+}
+
+interface Delivered {
+  readonly queued: readonly Arrival[];
+  readonly arrived: readonly Arrival[];
+  /** Whether the inbox's service has taken every message from the first time to the second. */
+  readonly hasWorked: (inbox: string, fromMs: number, untilMs: number) => boolean;
+}
+
+/** Longer than any retry waits, and than the messages before it take. */
+const RETRIES_MS = 4 * 60_000;
+
+const wakes = ({ inbox }: Arrival): boolean => inbox !== 'chat' && inbox !== 'webhook';
+const nameKey = ({ inbox, key }: Arrival): string => `${inbox} of ${key}`;
+
+export function judgeDelivery(night: Night, delivered: Delivered): string[] {
+  const rules = [sendsOnce, closesWhatItOpened, losesNothing, wakesForWhatLasts];
+  return [...new Set(rules.flatMap((rule) => [...rule(night, delivered)]))];
+}
+
+function* sendsOnce(_: Night, { queued, arrived }: Delivered) {
+  const name = (one: Arrival): string => `${nameKey(one)}, ${one.news}`;
+  const left = Map.groupBy(queued, name);
+  for (const one of arrived) if (left.get(name(one))?.pop() === undefined) yield `sent twice: ${name(one)}`;
+}
+
+/** At the end, nothing is open at the pager. Any other inbox has each end that was queued for it, unless it never had the opening. */
+function* closesWhatItOpened(_: Night, { queued, arrived }: Delivered) {
+  const findLast = (all: readonly Arrival[]) =>
+    new Map(all.filter(({ action }) => action !== 'acknowledge').map((one) => [nameKey(one), one]));
+  const owed = findLast(queued);
+  for (const [name, { action, inbox }] of findLast(arrived))
+    if (action === 'open' && (inbox === 'pager' || owed.get(name)?.action === 'close')) yield `left open: ${name}`;
+}
+
+/** Once its service works again, an inbox gets each end, and all news of an outage that is still unanswered. */
+function* losesNothing({ moments }: Night, { queued, arrived, hasWorked }: Delivered) {
+  for (const one of queued.filter(({ key }) => !key.startsWith('flapping/'))) {
+    const theirs = arrived.filter(({ inbox }) => inbox === one.inbox);
+    const isEnd = one.action === 'close';
+    const before = theirs.findLast(({ key, atMs }) => key === one.key && atMs <= one.atMs);
+    if ((isEnd ? before : one)?.action !== 'open') continue;
+    // Any later news of the same stands for it.
+    const standsFor = ({ key, names, atMs }: Arrival): boolean =>
+      atMs >= one.atMs && (key === one.key || (!isEnd && one.names.includes(names[0]!)));
+    const untilMs = theirs.find(standsFor)?.atMs ?? Infinity;
+    const first = moments.findLastIndex(({ atMs }) => atMs <= one.atMs);
+    const outages = one.names.map((id) => find(moments[first]!, id)?.down?.key);
+    let sinceMs = one.atMs;
+    for (let i = first; i + 1 < moments.length && moments[i]!.atMs < untilMs; i++) {
+      const [moment, endMs] = [moments[i]!, Math.min(moments[i + 1]!.atMs, untilMs)];
+      const isOwed = isEnd || one.names.some((id, n) => isUnanswered(moment, id, outages[n], one.inbox));
+      if (!isOwed || !hasWorked(one.inbox, moment.atMs, endMs)) sinceMs = endMs;
+      sinceMs = Math.max(sinceMs, moments[i + 1]!.backAtMs);
+      if (endMs - sinceMs > RETRIES_MS) yield `lost: ${nameKey(one)}, ${one.news}`;
+    }
+  }
+}
+
+function isUnanswered(moment: Moment, id: string, outage: string | undefined, inbox: string): boolean {
+  const { down, inboxes } = find(moment, id)!;
+  if (down === undefined || down.key !== outage || !inboxes?.has(inbox)) return false;
+  return listLinked(moment, id).every(
+    ({ ack, isMuted, members, needs }) => !ack && !isMuted && members.length + needs.length === 0,
+  );
+}
+
+/** A page that is retried wakes nobody once all of its fault is over, answered or muted. */
+function* wakesForWhatLasts({ moments }: Night, { queued, arrived }: Delivered) {
+  for (const one of arrived.filter((each) => each.isPage && wakes(each))) {
+    if (queued.some((other) => other.atMs === one.atMs && other.inbox === one.inbox)) continue;
+    // It may have left just before the router's turn of the same time.
+    const around = [moments.findLast(({ atMs }) => atMs < one.atMs), ...moments.filter(({ atMs }) => atMs === one.atMs)];
+    const isOwed = (moment: Moment | undefined): boolean =>
+      moment === undefined ||
+      listLinked(moment, one.names[0]!).some(({ down, ack, isMuted, silencedUntilMs = 0 }) => {
+        const hasExpired = silencedUntilMs > moment.atMs && silencedUntilMs <= one.atMs;
+        return down && ack !== 'binding' && (!isMuted || hasExpired);
+      });
+    if (!around.some(isOwed)) yield `woken for nothing: ${nameKey(one)}`;
+  }
+}
