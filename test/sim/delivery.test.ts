@@ -2,7 +2,14 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { isLongRun, listSeeds } from '../support/long-run.ts';
-import { deliverNight, drawTroubles, recording, type Parts, type Troubles, type Turn } from './holds/delivery.ts';
+import {
+  deliverNight,
+  drawTroubles,
+  recording,
+  type Parts,
+  type Troubles,
+  type Turn,
+} from './holds/delivery.ts';
 import { judgeDelivery } from './holds/judge-delivery.ts';
 import { drawSetup, playMix } from './holds/mix.ts';
 import type { Night } from './holds/night.ts';
@@ -11,7 +18,12 @@ import { plant } from './holds/plant.ts';
 import type { Setup } from './holds/setup.ts';
 import { World } from './holds/world.ts';
 
-async function listBreaches(setup: Setup, play: (world: World) => Night, troubles: Troubles, parts?: Parts) {
+async function listBreaches(
+  setup: Setup,
+  play: (world: World) => Night,
+  troubles: Troubles,
+  parts?: Parts,
+) {
   const turns: Turn[] = [];
   const night = play(new World(recording(turns), setup));
   const startMs = night.moments[0]!.atMs;
@@ -26,7 +38,11 @@ async function listBreaches(setup: Setup, play: (world: World) => Night, trouble
 test('random nights', { timeout: 1_800_000 }, async () => {
   const breaches: string[] = [];
   for (const seed of listSeeds(isLongRun ? 3_000 : 30)) {
-    const found = await listBreaches(drawSetup(seed), (world) => playMix(seed, world), drawTroubles(seed));
+    const found = await listBreaches(
+      drawSetup(seed),
+      (world) => playMix(seed, world),
+      drawTroubles(seed),
+    );
     breaches.push(...found.map((one) => `${one} with seed ${seed}`));
   }
   expect(breaches).toEqual([]);
@@ -42,11 +58,12 @@ interface Scene extends Partial<Troubles> {
 // prettier-ignore
 const SCENES: Record<string, Scene> = {
   'a page is retried in a silence': {
-    refuses: (inbox, ms) => inbox === 'ada-text' && ms < 9 * MINUTE,
+    refuses: (inbox, ms) => inbox === 'ada-call' && ms < 200_000,
     story(world) {
       world.fail('shop');
-      world.wait(8 * MINUTE + 10_000);
-      world.silence('shop', 2 * MINUTE);
+      // The call has been tried, and the second step has begun, which alone is paged again afterwards.
+      world.wait(185_000);
+      world.silence('shop', 45_000);
     },
     fault: ['delivery/owed-pages.ts', "if (owed === 'never') return", "if (owed !== 'now') return", 'lost'],
   },

@@ -6,7 +6,11 @@ import type { RoutingConfig } from '@trustmonitor/alerting';
 import * as router from '@trustmonitor/alerting/routing';
 import { formatTimestamp } from '@trustmonitor/protocol';
 import { pino } from 'pino';
-import { buildStories, type AlertMessage, type Message } from '../../../packages/coordinator/src/messages/story.ts';
+import {
+  buildStories,
+  type AlertMessage,
+  type Message,
+} from '../../../packages/coordinator/src/messages/story.ts';
 import { writeMessages } from '../../../packages/coordinator/src/notifying/routing/router.ts';
 import { SecretBox } from '../../../packages/coordinator/src/platform/runtime/secret-box.ts';
 import { incidentMessage } from '../../../packages/coordinator/test/support/messages.ts';
@@ -50,12 +54,24 @@ export function drawTroubles(seed: number): Troubles {
   };
 }
 
-const TYPES: Readonly<Record<string, string>> = { pager: 'pagerduty', chat: 'slack', webhook: 'webhook' };
+const TYPES: Readonly<Record<string, string>> = {
+  pager: 'pagerduty',
+  chat: 'slack',
+  webhook: 'webhook',
+};
 const STORED = [...CHANNELS.keys(), WEBHOOK[0]].map((id) => ({
   definition: { id, type: TYPES[id] ?? 'twilio', to: ['+15005550100'] },
 }));
-const SNAPSHOT = { routing: { channels: STORED, people: [], teams: [] }, memberships: new Map(), ended: new Map() };
-const DEPS = { apiUrl: 'https://tm.example', log: pino({ level: 'silent' }), secretBox: new SecretBox(Buffer.alloc(32, 7)) };
+const SNAPSHOT = {
+  routing: { channels: STORED, people: [], teams: [] },
+  memberships: new Map(),
+  ended: new Map(),
+};
+const DEPS = {
+  apiUrl: 'https://tm.example',
+  log: pino({ level: 'silent' }),
+  secretBox: new SecretBox(Buffer.alloc(32, 7)),
+};
 const REFUSAL = { ok: false, retry: 'soon', retryAfterSeconds: 20, error: 'HTTP 429' } as const;
 
 class Coordinator {
@@ -72,7 +88,8 @@ class Coordinator {
   #atMs: number;
   readonly #stored: ReturnType<Coordinator['openOutbox']>;
   /** While the database is away: the outbox in memory, and the router's state that the database has kept. */
-  #away: (ReturnType<Coordinator['openOutbox']> & { readonly kept: router.RoutingState }) | null = null;
+  #away: (ReturnType<Coordinator['openOutbox']> & { readonly kept: router.RoutingState }) | null =
+    null;
 
   constructor(parts: Parts, troubles: Troubles, first: Turn) {
     [this.#parts, this.#troubles, this.#turn] = [parts, troubles, first];
@@ -90,7 +107,8 @@ class Coordinator {
     } as never);
     const send = (to: (typeof STORED)[0], { payload }: { payload: Message }) => {
       const inbox = to.definition.id;
-      if (this.#troubles.refuses(inbox, this.#atMs - this.#startMs)) return Promise.resolve(REFUSAL);
+      if (this.#troubles.refuses(inbox, this.#atMs - this.#startMs))
+        return Promise.resolve(REFUSAL);
       this.arrived.push(...this.#read(inbox, payload));
       return Promise.resolve({ ok: true });
     };
@@ -106,17 +124,32 @@ class Coordinator {
     return [...this.#alerts.values()].flatMap((state) => {
       const { facts, over, member, acknowledged } = state;
       const monitor = facts.kind === 'incident' && over === null ? facts.monitor?.id : undefined;
-      const own = { key: [facts.key, `flapping/${monitor}`], monitor: [monitor], group: [over ?? member?.group] }[by];
+      const own = {
+        key: [facts.key, `flapping/${monitor}`],
+        monitor: [monitor],
+        group: [over ?? member?.group],
+      }[by];
       if (facts.kind === 'flapping' || !names.some((name) => own?.includes(name))) return [];
       const isAckInherited = acknowledged?.isInherited === true;
-      return { id: facts.key, facts, state, ack: acknowledged, isAckInherited, resolvedAtMs: over?.atMs ?? null };
+      return {
+        id: facts.key,
+        facts,
+        state,
+        ack: acknowledged,
+        isAckInherited,
+        resolvedAtMs: over?.atMs ?? null,
+      };
     });
   }
 
   #read(inbox: string, payload: Message): Arrival[] {
     const parts = payload.type === 'alerts.grouped' ? payload.alerts : [payload];
     return buildStories(payload).map(({ alert: action, keys: [key = ''], isQuiet, subject }, i) => {
-      const { type, at, others } = parts[i] as { type: string; at: string; others?: { monitors: { id: string }[] } };
+      const { type, at, others } = parts[i] as {
+        type: string;
+        at: string;
+        others?: { monitors: { id: string }[] };
+      };
       const names = [subject, ...(others?.monitors.map(({ id }) => id) ?? [])];
       const isPage = action === 'open' && isQuiet !== true;
       return { atMs: this.#atMs, inbox, key, action, isPage, names, news: `${type} ${at}` };
@@ -136,16 +169,26 @@ class Coordinator {
   }
 
   async take(turn: Turn): Promise<void> {
-    const { given: [before, { atMs, news }], routed } = turn;
+    const {
+      given: [before, { atMs, news }],
+      routed,
+    } = turn;
     await this.waitUntil(atMs);
     await this.#followDatabase(before);
     this.#turn = turn;
-    for (const one of [...routed.ended, ...routed.state.alerts.values()]) this.#alerts.set(one.facts.key, one);
+    for (const one of [...routed.ended, ...routed.state.alerts.values()])
+      this.#alerts.set(one.facts.key, one);
     for (const { id, step, facts } of news) {
       const monitor = { id: facts.monitor!.id, name: facts.monitor!.id, target: '' };
       const ack = facts.ack && { acknowledged: { by: 'ada', note: null } };
       const verdict = step === 'resolved' ? 'up' : 'down';
-      const fields = { incident: facts.key, at: formatTimestamp(atMs), monitor, verdict, ...ack } as const;
+      const fields = {
+        incident: facts.key,
+        at: formatTimestamp(atMs),
+        monitor,
+        verdict,
+        ...ack,
+      } as const;
       this.#events.set(id, incidentMessage({ type: `incident.${step}`, ...fields }));
     }
     this.queued.push(...(await this.#queue(routed.sends)));
@@ -161,7 +204,9 @@ class Coordinator {
     const drafts = await writeMessages({ ...routed, sends }, input as never, DEPS as never);
     const messages = drafts.map((draft) => this.#parts.prepareDraft(draft, config, atMs));
     await (this.#away ?? this.#stored).store.add(messages);
-    return messages.flatMap(({ channels, payload }) => this.#read(channels[0]!, payload as Message));
+    return messages.flatMap(({ channels, payload }) =>
+      this.#read(channels[0]!, payload as Message),
+    );
   }
 
   /** What waits goes to the other outbox. The router over the database then sends what it still has in its batches. */
@@ -174,8 +219,13 @@ class Coordinator {
     from.dropWaiting();
     for (const { inbox, key } of this.arrived) to.noteTold(inbox, [key]);
     if (away === null) return;
-    const { groups } = this.#parts.mergeHandover(away.kept, { groups: away.kept.groups, monitors: state.monitors });
-    await this.#queue([...groups.values()].map(({ channel, pending }) => ({ channel, items: pending })));
+    const { groups } = this.#parts.mergeHandover(away.kept, {
+      groups: away.kept.groups,
+      monitors: state.monitors,
+    });
+    await this.#queue(
+      [...groups.values()].map(({ channel, pending }) => ({ channel, items: pending })),
+    );
   }
 }
 

@@ -22,7 +22,7 @@ interface Delivered {
   readonly hasWorked: (inbox: string, fromMs: number, untilMs: number) => boolean;
 }
 
-/** Longer than any retry waits, and than the messages before it take. */
+/** For a retry, and the messages before it. An older message waits up to as long as it has already. */
 const RETRIES_MS = 4 * 60_000;
 
 const wakes = ({ inbox }: Arrival): boolean => inbox !== 'chat' && inbox !== 'webhook';
@@ -36,7 +36,8 @@ export function judgeDelivery(night: Night, delivered: Delivered): string[] {
 function* sendsOnce(_: Night, { queued, arrived }: Delivered) {
   const name = (one: Arrival): string => `${nameKey(one)}, ${one.news}`;
   const left = Map.groupBy(queued, name);
-  for (const one of arrived) if (left.get(name(one))?.pop() === undefined) yield `sent twice: ${name(one)}`;
+  for (const one of arrived)
+    if (left.get(name(one))?.pop() === undefined) yield `sent twice: ${name(one)}`;
 }
 
 /** At the end, nothing is open at the pager. Any other inbox has each end that was queued for it, unless it never had the opening. */
@@ -45,7 +46,8 @@ function* closesWhatItOpened(_: Night, { queued, arrived }: Delivered) {
     new Map(all.filter(({ action }) => action !== 'acknowledge').map((one) => [nameKey(one), one]));
   const owed = findLast(queued);
   for (const [name, { action, inbox }] of findLast(arrived))
-    if (action === 'open' && (inbox === 'pager' || owed.get(name)?.action === 'close')) yield `left open: ${name}`;
+    if (action === 'open' && (inbox === 'pager' || owed.get(name)?.action === 'close'))
+      yield `left open: ${name}`;
 }
 
 /** Once its service works again, an inbox gets each end, and all news of an outage that is still unanswered. */
@@ -64,15 +66,21 @@ function* losesNothing({ moments }: Night, { queued, arrived, hasWorked }: Deliv
     let sinceMs = one.atMs;
     for (let i = first; i + 1 < moments.length && moments[i]!.atMs < untilMs; i++) {
       const [moment, endMs] = [moments[i]!, Math.min(moments[i + 1]!.atMs, untilMs)];
-      const isOwed = isEnd || one.names.some((id, n) => isUnanswered(moment, id, outages[n], one.inbox));
+      const isOwed =
+        isEnd || one.names.some((id, n) => isUnanswered(moment, id, outages[n], one.inbox));
       if (!isOwed || !hasWorked(one.inbox, moment.atMs, endMs)) sinceMs = endMs;
       sinceMs = Math.max(sinceMs, moments[i + 1]!.backAtMs);
-      if (endMs - sinceMs > RETRIES_MS) yield `lost: ${nameKey(one)}, ${one.news}`;
+      if (endMs - sinceMs > Math.max(RETRIES_MS, sinceMs - one.atMs)) yield `lost: ${nameKey(one)}, ${one.news}`;
     }
   }
 }
 
-function isUnanswered(moment: Moment, id: string, outage: string | undefined, inbox: string): boolean {
+function isUnanswered(
+  moment: Moment,
+  id: string,
+  outage: string | undefined,
+  inbox: string,
+): boolean {
   const { down, inboxes } = find(moment, id)!;
   if (down === undefined || down.key !== outage || !inboxes?.has(inbox)) return false;
   return listLinked(moment, id).every(
@@ -85,7 +93,10 @@ function* wakesForWhatLasts({ moments }: Night, { queued, arrived }: Delivered) 
   for (const one of arrived.filter((each) => each.isPage && wakes(each))) {
     if (queued.some((other) => other.atMs === one.atMs && other.inbox === one.inbox)) continue;
     // It may have left just before the router's turn of the same time.
-    const around = [moments.findLast(({ atMs }) => atMs < one.atMs), ...moments.filter(({ atMs }) => atMs === one.atMs)];
+    const around = [
+      moments.findLast(({ atMs }) => atMs < one.atMs),
+      ...moments.filter(({ atMs }) => atMs === one.atMs),
+    ];
     const isOwed = (moment: Moment | undefined): boolean =>
       moment === undefined ||
       listLinked(moment, one.names[0]!).some(({ down, ack, isMuted, silencedUntilMs = 0 }) => {

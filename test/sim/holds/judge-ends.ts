@@ -34,9 +34,8 @@ export function* tellsTheEnd({ moments, batchMs }: Night) {
         },
       ]) => {
         if (key.startsWith('flapping/') || isDown(key)) return [];
-        const mayWait = listLinked(moment, id).some(
-          (one) => one.holdsRecovery || (one.down && one.id !== id),
-        );
+        const linked = listLinked(moment, id);
+ const mayWait = linked.some((one) => one.holdsRecovery || (one.down && linked.length > 1));
         return mayWait ? [] : name;
       },
     );

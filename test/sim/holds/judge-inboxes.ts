@@ -30,9 +30,9 @@ export function* reachesEachInbox({ moments, batchMs }: Night) {
     const { atMs, backAtMs, targets, messages, changes } = moment;
     recent.note(moment);
     for (const { down, ack } of targets.filter((one) => one.down)) {
-      if (ack === 'binding') answered.add(down!.key);
-      else if (answered.delete(down!.key) && ack === undefined)
-        for (const name of told) if (name.endsWith(` ${down!.key}`)) told.delete(name);
+      if (ack === 'binding') answered.add(down!.episode);
+      else if (answered.delete(down!.episode) && ack === undefined)
+        for (const name of told) if (name.endsWith(` ${down!.episode}`)) told.delete(name);
     }
     for (const one of targets) {
       const isAlone = () => recent.isAlone(one, listLinked(moment, one.id));
@@ -43,12 +43,12 @@ export function* reachesEachInbox({ moments, batchMs }: Night) {
       const waitedMs =
         atMs - Math.max(sinceMs.get(one.id) ?? atMs, backAtMs, one.down?.sinceMs ?? 0);
       for (const [inbox, afterMs] of one.inboxes ?? [])
-        if (waitedMs > afterMs + AT_ONCE_MS + batchMs && !told.has(`${inbox} ${one.down!.key}`))
+        if (waitedMs > afterMs + AT_ONCE_MS + batchMs && !told.has(`${inbox} ${one.down!.episode}`))
           yield `not reached: ${inbox} for ${one.id}`;
     }
     for (const { inbox, says, names } of [...messages, ...moment.toWebhook])
       for (const id of says === 'down' ? names : [])
-        told.add(`${inbox} ${find(moment, id)?.down?.key}`);
+        told.add(`${inbox} ${find(moment, id)?.down?.episode}`);
   }
 }
 

@@ -35,7 +35,7 @@ interface Woken {
 const isAfter = (change: Placed, { atMs, place }: Waking): boolean =>
   change.place > place ||
   change.atMs > atMs ||
-  (change.outlastsPage === true && change.atMs === atMs);
+  (change.outlastsPage === true && (change.atMs === atMs || change.place === place));
 
 /** A change is a reason once, and not for long. It outlasts a waking only if it can have started the steps again. */
 function findReason(
@@ -103,7 +103,9 @@ export function* wakesOnce(night: Night) {
       const [own, ofFault] = keys.map((one) => woken.get(one));
       const isDue = (one: Woken | undefined): boolean =>
         moment.atMs >= (one?.reminderAtMs ?? Infinity);
-      const known = own ?? ofFault;
+      // The page of an outage that is out of sight, or only regional, stands for no other.
+      const isApart = listLinked(moment, id).some((one) => one.down && (one.isUnobserved || one.regions));
+      const known = own ?? (isApart ? undefined : ofFault);
       const needsReason = known !== undefined && !isDue(own) && !isDue(ofFault) && !isNews;
       const reason = needsReason ? findReason(known, changes, moment, id, night) : undefined;
       if (needsReason && reason === undefined) yield `woken too often: ${inbox} for ${key}`;
@@ -127,12 +129,12 @@ export function* saysNothingTwice({ moments }: Night) {
   let changes = 0;
   for (const moment of moments) {
     changes += moment.changes.length;
-    for (const { inbox, key, step, size, says } of moment.messages) {
+    for (const { inbox, key, step, size, says, isRepeated } of moment.messages) {
       const [name, words] = [`${inbox} of ${key}`, `${step} ${says} ${size}`];
       const isOnce = ['opened', 'acknowledged', 'resolved'].includes(step);
       const before = last.get(name);
       const isSame = before?.words === words && (before.changes === changes || step === 'resolved');
-      if (isOnce && isSame) yield `${step} twice: ${name}`;
+      if (isOnce && isSame && !isRepeated) yield `${step} twice: ${name}`;
       last.set(name, { words, changes });
     }
   }

@@ -42,7 +42,9 @@ export async function plant<Exports>(
   });
   const module = { exports: {} };
   // oxlint-disable-next-line typescript/no-implied-eval -- runs the bundle that was just built
-  const run = new Function('module', 'require', outputFiles[0]!.text) as (...all: unknown[]) => void;
+  const run = new Function('module', 'require', outputFiles[0]!.text) as (
+    ...all: unknown[]
+  ) => void;
   run(module, createRequire(path));
   return module.exports as Exports;
 }

@@ -14,7 +14,11 @@ export const isOutage = ({ facts = {} }: Watched): boolean =>
 export function describeTargets(
   targets: ReadonlyMap<string, Watched>,
   episodes: Episodes,
-  { atMs, shift, isDay }: { readonly atMs: number; readonly shift: number; readonly isDay: boolean },
+  {
+    atMs,
+    shift,
+    isDay,
+  }: { readonly atMs: number; readonly shift: number; readonly isDay: boolean },
 ): Target[] {
   const members = new Set(targets.values().flatMap((one) => one.members));
   const isMuted = ({ silencedUntilMs = 0, planned = false }: Watched): boolean =>

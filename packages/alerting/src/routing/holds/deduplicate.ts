@@ -66,7 +66,8 @@ export function deduplicate(decision: Decision, notifying: Notifying): Decision 
   const lastHold = isPending(receiver) ? describeInhibition(peer, why, { kind: 'notifies' }) : held;
   return {
     receiver: withNotified(
-      { ...decision.receiver, lastHold },
+      // An earlier incident at the pager may have named it, and this one must too.
+      { ...decision.receiver, lastHold, ...(isPager(receiver, context.config) && { isMentioned: false }) },
       { lastAtMs, isDeduplicated: isUnsent },
     ),
     steps: [],

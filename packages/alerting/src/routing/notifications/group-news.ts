@@ -3,6 +3,7 @@ import { isOpen, type IncidentGroups } from '../grouping/incident-groups.ts';
 import type { RoutingContext } from '../holds/context.ts';
 import { CALM, findNotifiedVerdict } from '../holds/flapping.ts';
 import { describeEnd } from '../holds/group-end.ts';
+import { isMutedAlert } from '../holds/pause.ts';
 import { suppressInQuietHours } from '../holds/suppression.ts';
 import { findReceiver, type AlertState } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
@@ -100,9 +101,12 @@ function planSummary(
   const speaker = open
     .filter(maySpeak)
     .toSorted((a, b) => Number(hadMessage(b.receiver)) - Number(hadMessage(a.receiver)))
-    .find(({ alert, receiver }) => context.suppressAlert(alert, receiver) === null);
-  if (speaker === undefined || suppressInQuietHours(speaker.receiver, speaker.alert.facts, atMs))
-    return null;
+    .find(({ alert, receiver }) =>
+      // Only people's wish for silence keeps a pager's incident from naming a member.
+      atPager ? !isMutedAlert(alert, context) : context.suppressAlert(alert, receiver) === null,
+    );
+  if (speaker === undefined) return null;
+  if (!atPager && suppressInQuietHours(speaker.receiver, speaker.alert.facts, atMs)) return null;
   // A pager adds it to its incident without a sound, so nothing is gained by waiting for more.
   return { ...speaker, atMs: grewAtMs + (atPager ? 0 : SUMMARY_AFTER_MS) };
 }
@@ -150,9 +154,9 @@ function withGroup(
       .flatMap(({ facts: { monitor } }) =>
         monitor === null || monitor.id === alert.facts.monitor?.id ? [] : monitor,
       );
-  // The headline of an incident names its dependency already, except in a reminder.
+  // The headline of an incident names its dependency already, except in a reminder. A pager lists all members.
   const named =
-    alert.facts.kind === 'incident' && item.step !== 'reminder' ? item.dependency?.id : undefined;
+    !atPager && alert.facts.kind === 'incident' && item.step !== 'reminder' ? item.dependency?.id : undefined;
   const isKnown = ({ sight }: AlertState): boolean =>
     !sight?.isLost || alert.sight?.isLost === true;
   const isDown = (peer: AlertState): boolean => isOpen(peer) && (isEnd || isKnown(peer));
