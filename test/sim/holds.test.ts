@@ -131,7 +131,7 @@ const mix = (seed: number, draw = drawBatching): string[] =>
   );
 
 test('random mixes, with edits and restarts during the outage', { timeout: 900_000 }, () => {
-  const seeds = listSeeds(isLongRun ? 3_000 : 100, [222, 362, 439, 596]);
+  const seeds = listSeeds(isLongRun ? 3_000 : 100, [222, 362, 91_000_249, 91_001_195, 91_001_259]);
   expect(seeds.flatMap((seed) => mix(seed, drawSetup))).toEqual([]);
 });
 

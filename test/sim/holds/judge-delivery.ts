@@ -70,7 +70,8 @@ function* losesNothing({ moments }: Night, { queued, arrived, hasWorked }: Deliv
         isEnd || one.names.some((id, n) => isUnanswered(moment, id, outages[n], one.inbox));
       if (!isOwed || !hasWorked(one.inbox, moment.atMs, endMs)) sinceMs = endMs;
       sinceMs = Math.max(sinceMs, moments[i + 1]!.backAtMs);
-      if (endMs - sinceMs > Math.max(RETRIES_MS, sinceMs - one.atMs)) yield `lost: ${nameKey(one)}, ${one.news}`;
+      if (endMs - sinceMs > Math.max(RETRIES_MS, sinceMs - one.atMs))
+        yield `lost: ${nameKey(one)}, ${one.news}`;
     }
   }
 }

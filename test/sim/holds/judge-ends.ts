@@ -35,7 +35,7 @@ export function* tellsTheEnd({ moments, batchMs }: Night) {
       ]) => {
         if (key.startsWith('flapping/') || isDown(key)) return [];
         const linked = listLinked(moment, id);
- const mayWait = linked.some((one) => one.holdsRecovery || (one.down && linked.length > 1));
+        const mayWait = linked.some((one) => one.holdsRecovery || (one.down && linked.length > 1));
         return mayWait ? [] : name;
       },
     );

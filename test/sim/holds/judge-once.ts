@@ -104,7 +104,9 @@ export function* wakesOnce(night: Night) {
       const isDue = (one: Woken | undefined): boolean =>
         moment.atMs >= (one?.reminderAtMs ?? Infinity);
       // The page of an outage that is out of sight, or only regional, stands for no other.
-      const isApart = listLinked(moment, id).some((one) => one.down && (one.isUnobserved || one.regions));
+      const isApart = listLinked(moment, id).some(
+        (one) => one.down && (one.isUnobserved || one.regions),
+      );
       const known = own ?? (isApart ? undefined : ofFault);
       const needsReason = known !== undefined && !isDue(own) && !isDue(ofFault) && !isNews;
       const reason = needsReason ? findReason(known, changes, moment, id, night) : undefined;

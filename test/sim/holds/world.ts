@@ -166,7 +166,7 @@ export class World {
   handOver(): void {
     this.#shift += 1;
     this.#edits += 1;
-    this.#noteChange(null);
+    this.#changes.push({ id: null, atMs: this.#atMs, outlastsPage: true });
   }
 
   fix(id: string): void {

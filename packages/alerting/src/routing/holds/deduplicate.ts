@@ -67,7 +67,11 @@ export function deduplicate(decision: Decision, notifying: Notifying): Decision 
   return {
     receiver: withNotified(
       // An earlier incident at the pager may have named it, and this one must too.
-      { ...decision.receiver, lastHold, ...(isPager(receiver, context.config) && { isMentioned: false }) },
+      {
+        ...decision.receiver,
+        lastHold,
+        ...(isPager(receiver, context.config) && { isMentioned: false }),
+      },
       { lastAtMs, isDeduplicated: isUnsent },
     ),
     steps: [],

@@ -156,7 +156,9 @@ function withGroup(
       );
   // The headline of an incident names its dependency already, except in a reminder. A pager lists all members.
   const named =
-    !atPager && alert.facts.kind === 'incident' && item.step !== 'reminder' ? item.dependency?.id : undefined;
+    !atPager && alert.facts.kind === 'incident' && item.step !== 'reminder'
+      ? item.dependency?.id
+      : undefined;
   const isKnown = ({ sight }: AlertState): boolean =>
     !sight?.isLost || alert.sight?.isLost === true;
   const isDown = (peer: AlertState): boolean => isOpen(peer) && (isEnd || isKnown(peer));

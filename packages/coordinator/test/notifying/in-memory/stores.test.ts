@@ -178,7 +178,9 @@ describe.each(STORES)('over %s', (store) => {
 test('an open incident escalates once and holds its dependants, in memory and afterwards', async () => {
   await after(0, 'db opened');
   await loseDatabase();
-  expect(await after(30, 'orders opened'), 'it only names the dependent').toEqual(['ops: db updated']);
+  expect(await after(30, 'orders opened'), 'it only names the dependent').toEqual([
+    'ops: db updated',
+  ]);
   expect(await after(30)).toEqual(['boss: db escalated']);
   await regainDatabase();
   expect(await after(5, 'orders opened')).toEqual([]);
