@@ -71,7 +71,7 @@ export async function startOneMachine({ host, settings, wrapper = [] }: Options)
   /** Creates a monitor that notifies a webhook, and waits until it is up. */
   async function watch(id: string, url: string, webhook: string, more: object = {}): Promise<void> {
     await api.call('PUT', '/v1/channels/pager', { id: 'pager', type: 'webhook', url: webhook });
-    const quick = { interval: '3s', timeout: '2s', retries: 0, confirm: { after: '1s' } };
+    const quick = { interval: '6s', timeout: '5s', retries: 0, confirm: { after: '1s' } };
     const written = await api.call('PUT', `/v1/monitors/${id}`, {
       name: id,
       url,

@@ -74,6 +74,8 @@ export class Control<M extends Miss> {
   #endedAt = -Infinity;
   /** When the latest request began that was answered. */
   #answeredAt = -Infinity;
+  /** The latest run in which something was asked, and nothing answered. */
+  #unanswered: { beganAt: number; misses: readonly M[] } = { beganAt: -Infinity, misses: [] };
   #recovery = { at: -Infinity, detail: '' };
   #failing: { readonly since: number; misses: readonly M[]; metAt: number } | null = null;
   #latest = UNTESTED;
@@ -105,7 +107,12 @@ export class Control<M extends Miss> {
   /** Whether the way worked for a probe that has just failed. `hasSay` picks the misses that can show that it did not. */
   async judge(probeBeganAt: number, hasSay: (miss: M) => boolean): Promise<Report> {
     const since = Math.max(probeBeganAt, performance.now() - FRESH_MS);
-    // Behind a black hole, waiting for another run would make the abstention miss its round.
+    // Behind a black hole, waiting for another run would make the vote miss its round.
+    const { beganAt, misses: missed } = this.#unanswered;
+    if (this.#failing === null && beganAt > this.#answeredAt && !missed.some(hasSay)) {
+      if (!this.#isRunning) void this.test(since);
+      return UNTESTED;
+    }
     const misses =
       this.#failing === null && this.#answeredAt < since ? await this.test(since) : null;
     const now = performance.now();
@@ -152,6 +159,7 @@ export class Control<M extends Miss> {
       this.#endedAt = performance.now();
       if (found === null) this.noteAnswer(beganAt);
       else if (found.length > 0) {
+        this.#unanswered = { beganAt, misses: found };
         this.#latest = { state: 'failed', detail: describeMisses(found) };
         if (this.#failing !== null) this.#failing.misses = found;
       }

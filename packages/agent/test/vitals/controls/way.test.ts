@@ -100,6 +100,15 @@ test('canaries that stay silent while the target is up have no say from then on'
   expect(await agent.blames(SILENT)).toBe('target');
 });
 
+test('a vote does not wait again for a control that has no say, or it would miss every round', async () => {
+  const answers = [Promise.resolve([{ symptom: 'silent', detail: 'no answer' }] as const)];
+  const askEndpoint = () => answers.shift() ?? new Promise<never>(() => undefined);
+  const agent = await startControls({ canaries: [], askEndpoint });
+  await agent.hears(SHOP);
+  expect(await agent.blames(SILENT)).toBe('target');
+  expect(await agent.blames(SILENT)).toBe('target');
+});
+
 test('TM_CANARIES replaces the outside addresses', async () => {
   const agent = await startControls({ canaries: [{ kind: 'tcp', host: WIKI, port: 443 }] });
   await agent.controls.testChosenCanaries({ info: () => undefined, warn: () => undefined });
