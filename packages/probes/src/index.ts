@@ -18,7 +18,7 @@ export {
 } from './browser/find.ts';
 export { Browsers } from './browser/pool.ts';
 export { BoundedCache } from './cache.ts';
-export { AddressBook } from './each-address/address-book.ts';
+export { AddressBook } from './address-book.ts';
 export { choosesAddress } from './each-address/in-turn.ts';
 export { createGuard, type Guard } from './guard.ts';
 export { compareHellos } from './http/compare-hellos.ts';

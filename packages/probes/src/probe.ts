@@ -18,7 +18,7 @@ import type {
   Warning,
 } from '@trustmonitor/protocol';
 import type { Browsers } from './browser/pool.ts';
-import type { AddressBook } from './each-address/address-book.ts';
+import type { AddressBook } from './address-book.ts';
 import type { Guard } from './guard.ts';
 import type { PluginHost } from './plugins/host.ts';
 

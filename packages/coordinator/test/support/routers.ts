@@ -1,13 +1,13 @@
 /** The router over either store. Both take their events from the database, and leave their messages in its outbox. */
 import { expect } from 'vitest';
 import { insertOutboxInOrder } from '../../src/recipients/channels/outbox-table.ts';
-import { prepareMessage } from '../../src/notifying/delivery/enqueue.ts';
+import { prepareMessage, type Draft } from '../../src/notifying/delivery/enqueue.ts';
 import { MemoryStore } from '../../src/notifying/in-memory/memory-store.ts';
 import { readSnapshot, type Snapshot } from '../../src/notifying/in-memory/snapshot.ts';
 import { groupMessages } from '../../src/messages/message.ts';
 import { PostgresStore } from '../../src/notifying/routing/postgres-store.ts';
 import { AlertRouter, type AlertRouterDeps } from '../../src/notifying/routing/router.ts';
-import type { Draft, RoutingStore } from '../../src/notifying/routing/store.ts';
+import type { RoutingStore } from '../../src/notifying/routing/store.ts';
 import { Calm } from '../../src/platform/runtime/calm.ts';
 
 export const STORES = ['PostgreSQL', 'memory'] as const;

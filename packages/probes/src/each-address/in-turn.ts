@@ -18,7 +18,7 @@ import { isLocalhost } from '../net/host-name.ts';
 import { MAX_ADDRESSES } from '../net/resolve.ts';
 import type { AddressChoice, AddressTurns, Attempt, ProbeContext, RunOne } from '../probe.ts';
 import { MAX_WARNING_CHARS, MAX_WARNINGS } from '../run.ts';
-import type { AddressBook, Trial } from './address-book.ts';
+import type { AddressBook, Trial } from '../address-book.ts';
 
 /** Of the timeout, for an address that is not trusted. It has such a trial only if checks take half of that. */
 const PATIENCE = 1 / 2;

@@ -21,9 +21,9 @@ async function start(others: HelloFilter['action'], role: 'site' | 'canary') {
   );
   const site = await startHelloFilter(server.port, 'reset', HOSTS[0]);
   const other = await startHelloFilter(server.port, others, HOSTS[1]);
-  onTestFinished(
-    async () => void (await Promise.all([site, other, server].map((one) => one.close()))),
-  );
+  onTestFinished(async () => {
+    await Promise.all([site, other, server].map((one) => one.close()));
+  });
   const canary = { kind: 'tcp', host: other.host, port: other.port } as const;
   const agent = await startControls({ canaries: role === 'canary' ? [canary] : [] });
   const probe = async ({ host, port }: HelloFilter): Promise<string> => {
