@@ -209,3 +209,19 @@ test.for([
 ] as const)('%s', ([, seed]) => {
   expect(mix(seed)).toEqual([]);
 });
+
+test.for([
+  ['a covered composite that flaps takes the later steps of its members', 91_002_801],
+  ['a composite that fails again takes no acknowledgement that is about to end', 91_001_000],
+  ['a member takes no acknowledgement that its composite has only inherited', 91_002_225],
+  ['the first page of a covered episode repeats no later step', 91_001_039],
+  ['an outage that passes within quiet hours has no recovery', 91_002_768],
+  ['a pager hears once of an acknowledgement that withdraws its page', 91_002_823],
+  ['a dependent pages for a dependency that wakes nobody, beside its neighbour', 91_002_220],
+  ['two outages that were texted apart are called apart', 91_002_528],
+  ['a member that outlasts its fault rings a pager that was added meanwhile', 91_002_861],
+  ['each monitor whose flapping was paged has its own recovery', 91_002_537],
+  ['a step of a member’s route keeps its quiet hours at the composite', 91_002_687],
+] as const)('%s', ([, seed]) => {
+  expect(mix(seed, drawSetup)).toEqual([]);
+});

@@ -25,6 +25,9 @@ interface Now {
   readonly ackEndsMs: ReadonlyMap<string, number>;
 }
 
+/** Two rounds, plus 5 seconds. */
+export const RECOVERS_WITHIN_MS = 65_000;
+
 const QUIET = { quietHours: { from: '00:00', to: '05:00', timezone: 'UTC' } };
 const BELOW_CRITICAL = { quietHours: { ...QUIET.quietHours, minSeverity: 'critical' } } as const;
 const OWN_ALERTS = [
@@ -63,7 +66,7 @@ export function configure(
     life: 'watched',
     monitor: select(one),
     dependsOn: one.needs,
-    settleMs: 65_000,
+    settleMs: RECOVERS_WITHIN_MS,
     alerts: one.hasOwnAlerts ? OWN_ALERTS : null,
     rule: one.members.length === 0 ? null : { members: [...one.members], downWhen: 'all' },
   });

@@ -40,8 +40,13 @@ export function* tellsTheEnd({ moments, batchMs }: Night) {
       },
     );
     const up = [...misled.values()].flatMap(({ inbox, key, names: [id] }) => {
-      const { down, holdsRecovery, lastOutage } = find(moment, id)!;
-      return down || holdsRecovery ? [] : `${inbox} of ${key} after ${lastOutage}`;
+      const { down, holdsRecovery, lastOutage, inboxes, members } = find(moment, id)!;
+      // A step that a composite takes from a member's route has the quiet hours of that route.
+      const isOfQuietMember =
+        !inboxes?.has(inbox) && members.some((one) => find(moment, one)?.holdsRecovery);
+      return down || holdsRecovery || isOfQuietMember
+        ? []
+        : `${inbox} of ${key} after ${lastOutage}`;
     });
     for (const name of [...ends!.listOverdue(moment, over), ...states!.listOverdue(moment, up)])
       yield `late end: ${name}`;

@@ -12,6 +12,7 @@ import {
   type Message,
   type Moment,
   type Night,
+  type Target,
 } from './night.ts';
 
 /** A change, with the place of its moment in the night. */
@@ -34,7 +35,7 @@ interface Woken {
 
 const isAfter = (change: Placed, { atMs, place }: Waking): boolean =>
   change.place > place ||
-  change.atMs > atMs ||
+  change.atMs + (change.waitMs ?? 0) > atMs ||
   (change.outlastsPage === true && (change.atMs === atMs || change.place === place));
 
 /** A change is a reason once, and not for long. It outlasts a waking only if it can have started the steps again. */
@@ -80,6 +81,18 @@ class FlappingNews {
   }
 }
 
+/** The dependents of an outage that wakes nobody page together and name it, whatever else has failed at their host. */
+function findFault({ needs, down }: Target, moment: Moment): string | undefined {
+  const cause = moment.targets.find(
+    (one) =>
+      needs.includes(one.id) &&
+      one.toWake === 0 &&
+      !one.inboxes?.has('pager') &&
+      down?.faults.some((fault) => fault === one.down?.key),
+  );
+  return (cause?.down ?? down)?.faults[0];
+}
+
 /**
  * A fault wakes each inbox once. Each further waking needs a reason of its own: a reminder is due, the inbox has heard of a
  * recovery, or something has changed about the fault.
@@ -87,10 +100,12 @@ class FlappingNews {
 export function* wakesOnce(night: Night) {
   const [woken, changes] = [new Map<string, Woken>(), [] as Placed[]];
   const [pagers, flapping] = [new Pagers(), new FlappingNews()];
+  /** By person and alert: the place of the first text. */
+  const texted = new Map<string, number>();
   for (const [place, moment] of night.moments.entries()) {
     changes.push(...moment.changes.map((one) => ({ ...one, place })));
     for (const message of moment.messages) {
-      const { inbox, by, says, names, isSummary, key, isRepeated } = message;
+      const { inbox, by, person, says, names, isSummary, key, isRepeated } = message;
       const rings = by === 'pager' ? pagers.read(message, moment) : isWaking(message);
       const isNews = flapping.isNews(message, moment);
       const { id = '', down } = find(moment, names[0]) ?? {};
@@ -99,7 +114,10 @@ export function* wakesOnce(night: Night) {
       if (says === 'up' || says === 'other')
         for (const name of woken.keys()) if (name.startsWith(`${inbox} for `)) woken.delete(name);
       if (!rings || down === undefined || isRepeated || (isSummary && by === 'text')) continue;
-      const keys = [about, `${inbox} for ${down.faults[0]} ${key === down.key}`];
+      const keys = [
+        about,
+        `${inbox} for ${findFault(find(moment, id)!, moment)} ${key === down.key}`,
+      ];
       const [own, ofFault] = keys.map((one) => woken.get(one));
       const isDue = (one: Woken | undefined): boolean =>
         moment.atMs >= (one?.reminderAtMs ?? Infinity);
@@ -107,7 +125,11 @@ export function* wakesOnce(night: Night) {
       const isApart = listLinked(moment, id).some(
         (one) => one.down && (one.isUnobserved || one.regions),
       );
-      const known = own ?? (isApart ? undefined : ofFault);
+      if (by === 'text' && !texted.has(`${person} ${key}`)) texted.set(`${person} ${key}`, place);
+      // Two outages were texted apart before either was called. The texts are judged, and each has its call.
+      const followsText =
+        by === 'call' && (texted.get(`${person} ${key}`) ?? Infinity) < (ofFault?.first.place ?? 0);
+      const known = own ?? (isApart || followsText ? undefined : ofFault);
       const needsReason = known !== undefined && !isDue(own) && !isDue(ofFault) && !isNews;
       const reason = needsReason ? findReason(known, changes, moment, id, night) : undefined;
       if (needsReason && reason === undefined) yield `woken too often: ${inbox} for ${key}`;
@@ -142,14 +164,22 @@ export function* saysNothingTwice({ moments }: Night) {
   }
 }
 
-/** A phone hears once that a fault is over, if its outages end within a minute and nothing else has happened. */
+/**
+ * A phone hears once that a fault is over, if its outages end within a minute and nothing else has happened. An outage that it
+ * knows only from a page about flapping has an end of its own, which answers that page.
+ */
 export function* endsOnce({ moments }: Night) {
   const faults = new Map<string | undefined, string | undefined>();
   const [pages, endsMs] = [new Map<string, number>(), new Map<string, number>()];
+  const told = new Set<string>();
   for (const { atMs, targets, messages } of moments) {
     for (const { down } of targets) faults.set(down?.key, down?.faults[0]);
-    for (const { inbox, by, says, key } of messages) {
+    for (const { inbox, by, says, key, names } of messages) {
+      const flapping = `${inbox} of flapping/${names[0]}`;
+      if (says === 'down') told.add(`${inbox} of ${key}`);
+      const endsFlapping = (says === 'up' || says === 'other') && told.delete(flapping);
       if (by !== 'text' || !faults.has(key)) continue;
+      if (endsFlapping && !told.has(`${inbox} of ${key}`)) continue;
       const name = `${inbox} of ${faults.get(key)}`;
       if (says !== 'up') pages.set(name, (pages.get(name) ?? 0) + 1);
       else if (pages.get(name) === 1 && atMs - (endsMs.get(name) ?? -Infinity) < 60_000)

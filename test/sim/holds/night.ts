@@ -82,6 +82,8 @@ export interface Change {
   readonly atMs: number;
   /** A first page in the same moment does not stand for it. */
   readonly outlastsPage?: true;
+  /** For a recovery: how much later the acknowledgement ends for what outlasts it. No page before that stands for it. */
+  readonly waitMs?: number;
 }
 
 export interface Moment {

@@ -3,7 +3,7 @@ import type { AlertChange, AlertFacts, RoutingConfig } from '@trustmonitor/alert
 import type { AlertState, route, RoutingState, splitOff } from '@trustmonitor/alerting/routing';
 import { applyHours } from '@trustmonitor/alerting';
 import { goesWith } from './composites.ts';
-import { configure, select, type Watched } from './configure.ts';
+import { configure, RECOVERS_WITHIN_MS, select, type Watched } from './configure.ts';
 import { Episodes } from './episodes.ts';
 import type { Change, Moment, Night } from './night.ts';
 import {
@@ -174,16 +174,17 @@ export class World {
     if (!one.down) return;
     const { faults } = one.down;
     // What has relied on it may page now.
-    if (this.ids.some((other) => other !== id && this.get(other).down))
-      this.#changes.push({ id, atMs: this.#atMs, outlastsPage: true });
+    const rest = [...this.#targets.values()].filter((other) => other !== one && other.down);
+    const isOfIt = ({ down }: Watched) => down?.faults.some((fault) => faults.includes(fault));
+    const waitMs = rest.some((other) => other.ack && isOfIt(other)) ? RECOVERS_WITHIN_MS : 0;
+    if (rest.length > 0) this.#changes.push({ id, atMs: this.#atMs, outlastsPage: true, waitMs });
     this.#emit('resolved', one);
     Object.assign(one, { down: undefined, isUnobserved: false });
     if (one.members.length > 0 && one.members.every((part) => this.get(part).down))
       this.fix(one.members.at(-1)!);
     for (const other of this.#targets.values()) {
       // What outlasts a fault may page again.
-      const isOfIt = other.down?.faults.some((fault) => faults.includes(fault));
-      if (isOfIt || other.members.length + one.members.length > 0) other.ack &&= 'given';
+      if (isOfIt(other) || other.members.length + one.members.length > 0) other.ack &&= 'given';
       if (other.members.includes(id)) this.fix(other.id);
     }
   }
@@ -326,7 +327,7 @@ export class World {
       verdict: 'down',
       regionsDown: [],
       dependsOn: one.needs,
-      settleMs: 65_000,
+      settleMs: RECOVERS_WITHIN_MS,
       alerts: null,
       failedAtMs: sinceMs,
       passedAtMs: sinceMs - (one.intervalMs ?? 1),

@@ -2,9 +2,10 @@
 import { isWorse } from '../../severity.ts';
 import { findReceiver, listResponders, type AlertState } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
+import { isDeduplicated } from '../model/receiver.ts';
 import { findStandIn } from '../model/stand-in.ts';
 import type { InheritedAck, RoutingState } from '../model/state.ts';
-import { wasTold } from '../told/told.ts';
+import { hadMessage, wasTold } from '../told/told.ts';
 import { areStrangers, isOpen, isPartOf } from './incident-groups.ts';
 import { isObserved } from './observed.ts';
 
@@ -38,10 +39,34 @@ export function listInheritedAcks(
   const distinct = [...new Map(answered.map((one) => [nameAnswer(one, config), one])).values()];
   return waiting.flatMap((alert) => {
     const peer = distinct.find(
-      (one) => isObserved(one, alert, atMs) && answersFor(one, alert, config),
+      (one) =>
+        isObserved(one, alert, atMs) &&
+        answersFor(one, alert, config) &&
+        !wouldLapse(one, alert, answered, config),
     );
     return peer === undefined ? [] : { key: alert.facts.key, from: peer.facts.key };
   });
+}
+
+/**
+ * An inherited acknowledgement ends with the related outages that its author knew of: see `lapsed-peers.ts`. If none is open,
+ * passing it on would only repeat the alert's own pages. A spare keeps it, and one that relies on a peer's page needs it to end.
+ */
+function wouldLapse(
+  peer: AlertState,
+  alert: AlertState,
+  answered: readonly AlertState[],
+  config: RoutingConfig,
+): boolean {
+  const { by, isInherited = false } = peer.acknowledged ?? {};
+  if (!isInherited || findStandIn(alert.facts, config) !== undefined) return false;
+  if (!alert.receivers.some(hadMessage) || alert.receivers.some(isDeduplicated)) return false;
+  return answered.every(
+    (one) =>
+      one.acknowledged?.isInherited === true ||
+      one.acknowledged?.by !== by ||
+      areStrangers(one, alert, config),
+  );
 }
 
 /** Its dependency holds its pages, so it needs no acknowledgement, and gets none before somebody has heard of it. */

@@ -12,6 +12,7 @@ import { ACKNOWLEDGED, BETWEEN_OUTAGES } from '../holds/suppression.ts';
 import { findReceiver, mapReceivers, type AlertState } from '../model/alert.ts';
 import { isPage, type GroupState, type Item } from '../model/message.ts';
 import {
+  isAckNotified,
   isDeduplicated,
   isFiring,
   isPending,
@@ -72,8 +73,8 @@ function withdraw(turn: Turn, own: Addressed, items: readonly Item[]): readonly 
     if (heir === undefined) forgetPeers(turn, own);
     return items;
   }
-  // The pager still holds the alert as acknowledged.
-  const isReopening = pages.some(({ reopens }) => reopens);
+  // The pager still holds the alert as acknowledged. A new acknowledgement that is queued already is not owed again.
+  const isReopening = pages.some(({ reopens }) => reopens) && !isAckNotified(own.receiver);
   const receiver = isReopening ? withNotified(own.receiver, { ack: 'earlier' }) : own.receiver;
   const owed = heir === undefined ? pages.filter((one) => isStillOwed(one, own)) : [];
   const due = owed.reduce((one, item) => asDue(one, item, own.alert, turn.atMs), receiver);

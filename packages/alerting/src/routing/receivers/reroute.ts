@@ -54,7 +54,8 @@ export function mergeReceivers(
   const routed = alert.continuedAs === undefined ? findReceivers(facts, config) : [];
   const isNamed = ({ channel, former }: Receiver): boolean =>
     former === undefined && routed.some((receiver) => receiver.channel === channel);
-  const newSinceMs = facts.notice ? atMs : Math.min(atMs, ...firstNotifiedTimes(before, routed));
+  const firstTimesMs = firstNotifiedTimes(before, routed, alert.coveredFromMs);
+  const newSinceMs = facts.notice ? atMs : Math.min(atMs, ...firstTimesMs);
   const isHoursChange = haveHoursChanged(alert, config);
   const late = isHoursChange && isAnsweredKnowingly(alert) && { isAfterAck: true as const };
   const taken = new Set<Receiver>();
@@ -125,13 +126,17 @@ function withoutSettings(receiver: Receiver, facts: AlertFacts, config: RoutingC
 }
 
 /**
- * When the immediate channels were notified under the current rule. The escalation delay counts from
- * then, even if the alert was less severe and had no escalation in between.
+ * When the immediate channels were notified under the current rule, or a dependency's page stood for theirs. The escalation
+ * delay counts from then, even if the alert was less severe and had no escalation in between.
  */
-function firstNotifiedTimes(before: readonly Receiver[], routed: readonly Receiver[]): number[] {
+function firstNotifiedTimes(
+  before: readonly Receiver[],
+  routed: readonly Receiver[],
+  coveredFromMs: number | undefined,
+): number[] {
   return before.flatMap((receiver) => {
     const { group, namedAtMs = 0 } = receiver;
-    const firstNotifiedAtMs = firstNotifiedAt(receiver);
+    const firstNotifiedAtMs = firstNotifiedAt(receiver) ?? coveredFromMs ?? null;
     const isNamed = routed.some(
       (one) => isResponder(one) && one.afterMs === 0 && one.group === group,
     );

@@ -18,6 +18,7 @@ import {
 import { awaitsHandover, endHandover } from '../escalation/handover.ts';
 import { wakes } from '../holds/inhibition.ts';
 import { followPause } from '../holds/pause.ts';
+import { suppressInQuietHours } from '../holds/suppression.ts';
 import {
   CALM,
   findNotifiedVerdict,
@@ -37,6 +38,7 @@ import {
 } from '../model/receiver.ts';
 import { notify } from '../notifications/notify.ts';
 import { findPerGroup } from '../receivers/destinations.ts';
+import { asRouted } from '../receivers/find-receivers.ts';
 import { rerouted } from '../receivers/reroute.ts';
 import { findIncident, setAlert, wakeAt, type Turn } from '../turn-state.ts';
 
@@ -77,7 +79,8 @@ function startWithFirstPage(turn: Turn, before: AlertState): void {
   const episode = alerts.get(before.facts.key);
   const first = findWoken(episode);
   if (episode === undefined || first === undefined || findWoken(before) !== undefined) return;
-  if ((episode.escalated ?? episode.escalatesFromMs) !== undefined) return;
+  // A person, an outage or a dependency has started the clock, and later steps may have had their turn.
+  if ((episode.escalated ?? episode.escalatesFromMs ?? episode.coveredFromMs) !== undefined) return;
   const startMs = (batches.get(first.group)?.readyAtMs ?? atMs) - first.afterMs;
   if (startMs <= (escalationStart(episode, first) ?? Infinity)) return;
   setAlert(
@@ -157,6 +160,8 @@ function withKnowledgeOf(episode: AlertState, outage: AlertState, turn: Turn): A
     if (!isPending(receiver) || theirs === undefined || !isFiring(theirs)) return receiver;
     if (receiver.role === 'listener' || findNotifiedVerdict(memory, channel) === 'up')
       return receiver;
+    // It hears nothing of an outage that passes within its quiet hours, and so is owed no recovery.
+    if (suppressInQuietHours(receiver, asRouted(outage.facts, config), atMs)) return receiver;
     const isAnswered = outage.acknowledged !== null && findPerGroup(receiver, config) !== undefined;
     if (!isAnswered && config.channels.get(channel)?.isCall !== true) return receiver;
     const timed = startClock(receiver, escalationStart(episode, theirs) ?? atMs);
