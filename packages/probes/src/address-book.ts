@@ -21,6 +21,8 @@ const FORGET_AFTER_CHECKS = 10;
 interface Entry {
   readonly host: string;
   failures: number;
+  /** Its only failure is a lost race. That has no finding, so it does not count towards a warning. */
+  isUnreported: boolean;
   /** Its last trial may have failed because of this agent. */
   isInDoubt: boolean;
   /** Its last answer may have been that of a rate limit. */
@@ -75,12 +77,24 @@ export class AddressBook {
 
   notePass(address: string): void {
     this.#provenFamilies.add(isIP(address));
-    this.#update(address, { failures: 0, isInDoubt: false, hasRefused: false });
+    this.#update(address, {
+      failures: 0,
+      isUnreported: false,
+      isInDoubt: false,
+      hasRefused: false,
+    });
   }
 
   noteFailure(address: string): void {
-    const failures = Math.min((this.#entries.get(address)?.failures ?? 0) + 1, SURE_FAILURES);
-    this.#update(address, { failures, isInDoubt: false });
+    const { failures: before = 0, isUnreported = false } = this.#entries.get(address) ?? {};
+    const failures = isUnreported ? 1 : Math.min(before + 1, SURE_FAILURES);
+    this.#update(address, { failures, isUnreported: false, isInDoubt: false });
+  }
+
+  /** Another address connected in its place. */
+  noteLostRace(address: string): void {
+    if (this.#entries.get(address)?.failures === 0)
+      this.#update(address, { failures: 1, isUnreported: true, isInDoubt: false });
   }
 
   /** The pacer repeats such a check, and learns of a limit only if the same address then passes. */
@@ -139,6 +153,7 @@ export class AddressBook {
 const createEntry = (host: string): Entry => ({
   host,
   failures: 0,
+  isUnreported: false,
   isInDoubt: false,
   hasRefused: false,
   triedIn: 0,

@@ -142,7 +142,7 @@ class Visit implements AddressChoice {
     // A host often redirects to another at the same addresses.
     for (const [used, order] of new Map(this.hosts.values().map((one) => [one.used, one.order]))) {
       if (used === undefined) continue;
-      for (const loser of order.slice(0, order.indexOf(used))) book.noteFailure(loser);
+      for (const loser of order.slice(0, order.indexOf(used))) book.noteLostRace(loser);
       if (outcome === 'up' || used !== response?.address) book.notePass(used);
       else if (isCrowded && response.status === 503) book.noteRefusal(used);
       else if (failure?.class.startsWith('connect_') !== true) book.noteFailure(used);

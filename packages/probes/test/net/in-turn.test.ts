@@ -88,6 +88,14 @@ describe.skipIf(because('macOS has only one IPv4 loopback address', process.plat
       expect((await site.check()).outcome).toBe('up');
     });
 
+    it('report the first one often enough for a warning, if it refuses connections', async () => {
+      const site = await serve({ [B]: 200 });
+      const attempts = await site.repeat(6);
+      expect(outcomes(attempts)).toEqual(new Set(['up']));
+      const named = attempts.flatMap(({ findings = [] }) => findings.map(({ values }) => values));
+      expect(named).toMatchObject(Array(4).fill({ address: [A], works: [B] }));
+    });
+
     it('get no further request when all fail', async () => {
       const site = await serve({ [A]: 502, [B]: 502 });
       expect(outcomes(await site.repeat(8))).toEqual(new Set(['down']));
