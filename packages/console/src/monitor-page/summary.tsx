@@ -135,7 +135,9 @@ function Certificate({ expiry, keyExchange }: CertificateProps) {
       {keyExchange !== undefined && (
         <>
           <br />
-          {keyExchange}, {isPostQuantum(keyExchange) ? '' : 'not '}post-quantum
+          <span title={keyExchange}>
+            {isPostQuantum(keyExchange) ? 'post-quantum' : 'classic'} key exchange
+          </span>
         </>
       )}
     </Figure>

@@ -82,7 +82,7 @@ function noteDifference(
     unoffered === null
       ? 'a small TLS hello works, but not one with a post-quantum key share, as browsers send it: ' +
         `${trouble.message}. A firewall or proxy may refuse its size. To check with the small one, ${SETTING}`
-      : `the server needs ${unoffered}, which browsers do not offer. To offer it, ${SETTING}`;
+      : `the server needs ${unoffered}, which browsers do not offer. Enable theirs on the server. If it is not meant for browsers, ${SETTING}`;
   run.browserFailures.push(new ProbeFailure('tls_handshake', detail));
 }
 
