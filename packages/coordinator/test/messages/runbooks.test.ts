@@ -67,7 +67,7 @@ test('each is served as it is written', async () => {
   const app = Fastify();
   runbookRoutes(app);
   for (const name of RUNBOOK_NAMES) {
-    const page = new URL(`../../../../../docs/runbooks/${name}.md`, import.meta.url);
+    const page = new URL(`../../../../docs/runbooks/${name}.md`, import.meta.url);
     const answer = await app.inject(`/runbooks/${name}.md`);
     expect([answer.statusCode, answer.body]).toEqual([200, await readFile(page, 'utf8')]);
     expect(answer.headers['content-type']).toBe('text/plain; charset=utf-8');

@@ -228,7 +228,7 @@ describe('a file', () => {
     ],
   ])('is of format 5 up to %i %s', (most, _, change) => {
     expect([most, most + 1].map((count) => mediaTypeIn(write(change(count))))).toEqual(
-      BUNDLE_MEDIA_TYPES.slice(4),
+      BUNDLE_MEDIA_TYPES.slice(4, 6),
     );
   });
 });
