@@ -222,6 +222,7 @@ test.for([
   ['a member that outlasts its fault rings a pager that was added meanwhile', 91_002_861],
   ['each monitor whose flapping was paged has its own recovery', 91_002_537],
   ['a step of a member’s route keeps its quiet hours at the composite', 91_002_687],
+  ['a page that passes to a member of another route does not wait again', 92_001_088],
 ] as const)('%s', ([, seed]) => {
   expect(mix(seed, drawSetup)).toEqual([]);
 });

@@ -116,15 +116,18 @@ function findHeir(
   return findAddressed(turn.groups.findPeer(alert, isHeir), own.channel);
 }
 
+/** The heir may have another batch, in which the page does not wait again. */
 function passOn(
   turn: Turn,
   heir: Addressed,
-  { step, isFirst }: Item,
+  { step, isFirst, alert }: Item,
   covered: ReadonlySet<string>,
 ): void {
   const standsFor = [...covered].filter((key) => key !== heir.alert.facts.key);
   const options = { ...(isFirst && { isFirst }), ...(standsFor.length > 0 && { standsFor }) };
-  enqueue(turn, heir.alert, heir.receiver, step, options);
+  const from = findAddressed(turn.alerts.get(alert), heir.receiver.channel);
+  const readyAtMs = (from && turn.batches.get(from.receiver.group)?.readyAtMs) ?? undefined;
+  enqueue(turn, heir.alert, heir.receiver, step, { ...options, readyAtMs });
   change(turn, heir, withNotified(heir.receiver, { isDeduplicated: false }));
 }
 
