@@ -184,10 +184,10 @@ test('6. responding: the escalation reaches the mailbox', async () => {
   );
 });
 
-test('7. on call: the example keeps the channels, and names the one that it leaves out', async () => {
+test('7. on call: the example keeps every channel', async () => {
   for (const name of ['ben', 'cy']) await invite(name);
-  expect(await followPage('on-call.md')).toContain('phone no longer gets outages');
-  expect(await listRecipients()).toEqual(['ada', 'ben', 'mail', 'ops']);
+  expect(await followPage('on-call.md')).not.toContain('no longer gets outages');
+  expect(await listRecipients()).toEqual(['ada', 'ben', 'mail', 'ops', 'phone']);
 });
 
 test('8. status pages: the page shows the outage and its update', async () => {
@@ -209,5 +209,5 @@ test('10. upgrades: `up` starts again on the same data', async () => {
   restarted = up;
   await until('the start', () => up.log.includes('is running.') || !up.isRunning);
   expect(await run('trustmonitor monitors')).toMatch(/checkout.*\n.*my-shop/s);
-  expect(await listRecipients()).toEqual(['ada', 'ben', 'mail', 'ops']);
+  expect(await listRecipients()).toEqual(['ada', 'ben', 'mail', 'ops', 'phone']);
 });
