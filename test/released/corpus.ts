@@ -111,6 +111,7 @@ export const SETTINGS: Readonly<
   TM_METRICS_PUBLIC: { value: '1', observe: async (api) => (await fetch(`${api}/metrics`)).status },
   TM_SHARDS: {
     value: '32',
-    observe: async (api) => /of \d+ shards/.exec(await (await fetch(`${api}/readyz`)).text())?.[0],
+    // Shards are split one by one after the start, and the test waits for a value.
+    observe: async (api) => /of 32 shards/.exec(await (await fetch(`${api}/readyz`)).text())?.[0],
   },
 };
