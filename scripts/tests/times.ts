@@ -19,14 +19,19 @@ export const ALLOWANCES = {
   inPackage: { cpuSeconds: 2, wallSeconds: 5 },
 } satisfies Record<string, Time>;
 
-const measured = new Map<string, Time>(
-  readSource(TIMES_FILE)
-    .matchAll(/^([\d.]+)\t([\d.]+)\t(\S+)/gm)
-    .map(([, cpu, wall, file]) => [
-      String(file),
-      { cpuSeconds: Number(cpu), wallSeconds: Number(wall) },
-    ]),
-);
+const ROW = /^(\d+(?:\.\d+)?)\t(\d+(?:\.\d+)?)\t(\S+)$/;
+
+function readRow(line: string, index: number): [string, Time][] {
+  if (line === '' || line.startsWith('#')) return [];
+  const [, cpu, wall, file] = ROW.exec(line) ?? [];
+  if (file === undefined)
+    throw new Error(
+      `${TIMES_FILE}:${index + 1}: write two numbers such as 1.5, and a path, with tabs between them`,
+    );
+  return [[file, { cpuSeconds: Number(cpu), wallSeconds: Number(wall) }]];
+}
+
+const measured = new Map(readSource(TIMES_FILE).split(/\r?\n/).flatMap(readRow));
 
 export const isMeasured = (file: string): boolean => measured.has(file);
 

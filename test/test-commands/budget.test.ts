@@ -24,6 +24,13 @@ test('the gate may fill its budget, and an unmeasured file counts for its allowa
   expect(code).toBe(1);
 });
 
+test('a row that cannot be read is refused, and not taken for an unmeasured file', async () => {
+  const { run } = plant({ [TIMES]: '# times\n900,5\t1.0\ttest/a.test.ts\n' });
+  const { code, output } = await run('tests/budget');
+  expect(output).toContain(`${TIMES}:2: write two numbers`);
+  expect(code).toBe(1);
+});
+
 test('shards have equal CPU time, and a run starts with its longest file', async () => {
   const rows = { heavy: '9\t9', short: '4\t4', waits: '2\t60', middle: '3\t30' };
   const path = (name: string) => `packages/a/test/${name}.test.ts`;
