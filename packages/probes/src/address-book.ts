@@ -2,7 +2,7 @@
  * What an agent has learnt of the addresses of one monitor's names, and which of them a check uses.
  *
  * A check goes to the lowest address that does not fail, so all agents and the pacer mean the same server. Every third
- * check is a trial of another address, in turn. An address is:
+ * check is a trial of another address, in turn, or every second if they are far apart. An address is:
  *
  *     trusted   it has passed, or is new in a family that has; checks may go there
  *     failing   its last try failed; checks go there only if all fail, and first to the one that has failed least often
@@ -10,17 +10,21 @@
  */
 import { isIP } from 'node:net';
 
-/** Checks between two trials. */
-const REST = 2;
+/** Checks between two trials. One is enough after that long, as when regions take turns. */
+const REST = { checks: 2, ms: 120_000 };
 /** A trial that does not pass costs a request or time, so the next waits for that many checks, or for that long. */
 const LONG_REST = { checks: 9, ms: 300_000 };
 /** An address is tried again at once until it has failed so often in a row, which a warning needs. */
 const SURE_FAILURES = 4;
+/** By default, a warning also needs a failure this long after the first. Extra rounds bring the four within seconds. */
+const SURE_MS = 60_000;
 const FORGET_AFTER_CHECKS = 10;
 
 interface Entry {
   readonly host: string;
   failures: number;
+  /** Of the first and the last of them. */
+  failedAtMs: { readonly first: number; readonly last: number };
   /** Its only failure is a lost race. That has no finding, so it does not count towards a warning. */
   isUnreported: boolean;
   /** Its last trial may have failed because of this agent. */
@@ -44,7 +48,7 @@ export class AddressBook {
   /** The first choices of checks that are under way. One that hangs is confirmed before it ends, and elsewhere. */
   readonly busy: string[] = [];
   #check = 0;
-  #lastTrial = { check: -REST, atMs: 0, hasPassed: true };
+  #lastTrial = { check: -REST.checks, atMs: 0, hasPassed: true };
   /** Of the last check. Null unless it was up, and not slow. */
   last: { readonly isQuick: boolean; readonly isRepeatable: boolean } | null = null;
 
@@ -86,9 +90,12 @@ export class AddressBook {
   }
 
   noteFailure(address: string): void {
-    const { failures: before = 0, isUnreported = false } = this.#entries.get(address) ?? {};
-    const failures = isUnreported ? 1 : Math.min(before + 1, SURE_FAILURES);
-    this.#update(address, { failures, isUnreported: false, isInDoubt: false });
+    const entry = this.#entries.get(address);
+    if (entry === undefined) return;
+    const failures = entry.isUnreported ? 1 : Math.min(entry.failures + 1, SURE_FAILURES);
+    const now = performance.now();
+    const failedAtMs = { first: failures === 1 ? now : entry.failedAtMs.first, last: now };
+    this.#update(address, { failures, failedAtMs, isUnreported: false, isInDoubt: false });
   }
 
   /** Another address connected in its place. */
@@ -133,8 +140,7 @@ export class AddressBook {
       .map(([address, entry]) => {
         const { host, failures, isInDoubt, triedIn } = entry;
         const isTrusted = failures === 0 && !this.#isUnproven(address, entry);
-        const isSuspect =
-          last.isRepeatable && !isInDoubt && failures > 0 && failures < SURE_FAILURES;
+        const isSuspect = last.isRepeatable && !isInDoubt && wantsProof(entry);
         const isDue = isSuspect || (isRested && triedIn < this.#check);
         return { host, address, isTrusted, isDue, ranks: [Number(!isSuspect), triedIn] };
       })
@@ -145,14 +151,22 @@ export class AddressBook {
   #isRested(): boolean {
     const { check, atMs, hasPassed } = this.#lastTrial;
     const checks = this.#check - check;
-    if (checks < REST) return false;
-    return hasPassed || checks >= LONG_REST.checks || performance.now() - atMs >= LONG_REST.ms;
+    const ms = performance.now() - atMs;
+    if (hasPassed) return checks >= REST.checks || (checks > 0 && ms >= REST.ms);
+    return checks >= LONG_REST.checks || (checks >= REST.checks && ms >= LONG_REST.ms);
   }
+}
+
+/** Whether it has failed, and another failure now would bring its warning nearer. */
+function wantsProof({ failures, failedAtMs: { first, last } }: Entry): boolean {
+  if (failures < SURE_FAILURES) return failures > 0;
+  return last < first + SURE_MS && performance.now() >= first + SURE_MS;
 }
 
 const createEntry = (host: string): Entry => ({
   host,
   failures: 0,
+  failedAtMs: { first: 0, last: 0 },
   isUnreported: false,
   isInDoubt: false,
   hasRefused: false,

@@ -72,7 +72,9 @@ export const hasFailed = ({ failure }: Sighting): boolean => failure !== null;
  */
 export function findCulprit(tallies: readonly Tally[]): Culprit | null {
   const byRegion = separate(tallies, 'region');
-  for (const ofHost of Map.groupBy(tallies, ({ host }) => host).values()) {
+  // A region may take long to return to an address that has recovered, and must not hide the next that fails.
+  const current = byRegion === null ? tallies.filter((one) => !isOver(one, tallies)) : tallies;
+  for (const ofHost of Map.groupBy(current, ({ host }) => host).values()) {
     const byAddress = separate(ofHost, 'address');
     const failed = ofHost.filter(hasFailed);
     const hadChoice = ({ rounds, offered }: Tally): boolean =>
@@ -88,6 +90,11 @@ export function findCulprit(tallies: readonly Tally[]): Culprit | null {
   }
   return byRegion && { by: 'region', failing: byRegion.failing };
 }
+
+/** Whether it is a failure at an address that has passed since. */
+const isOver = (tally: Tally, all: readonly Tally[]): boolean =>
+  hasFailed(tally) &&
+  all.some((one) => one.address === tally.address && !hasFailed(one) && one.round > tally.round);
 
 /** Null unless some values only fail, and the others only pass. */
 function separate(tallies: readonly Tally[], key: 'region' | 'address') {

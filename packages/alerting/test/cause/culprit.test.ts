@@ -32,6 +32,7 @@ test.each([
   ['all fail', 'eu:A us:B | eu:B us:A', 'neither'],
   ['the address works for another region', 'eu:B us:b | eu:a', 'neither'],
   ['the address has recovered', 'eu:B | eu:a | eu:b', 'neither'],
+  ['one region has yet to see a recovery', 'eu:B us:B | eu:c | us:b | us:A', 'address A'],
   ['the address has left the DNS', 'eu:B | eu:c | eu:c | eu:c', 'neither'],
 ])('%s', (_, story, expected) => {
   expect(blame(story)).toBe(expected);

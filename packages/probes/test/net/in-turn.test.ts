@@ -3,7 +3,7 @@ import http from 'node:http';
 import { networkInterfaces } from 'node:os';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AddressBook, type AddressTurns, type Attempt } from '../../src/index.ts';
 import { startDnsServer } from '../support/dns-server.ts';
 import { type Monitored, probeAt, using } from '../support/probing.ts';
@@ -51,6 +51,15 @@ async function serve(answers: Record<string, number>, records: readonly string[]
   return { requests, check, repeat };
 }
 
+/** Returns a way to skip time. */
+function moveClock(): (ms: number) => void {
+  const now = performance.now.bind(performance);
+  let skippedMs = 0;
+  const spy = vi.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs);
+  onTestFinished(() => spy.mockRestore());
+  return (ms) => void (skippedMs += ms);
+}
+
 const outcomes = (all: Attempt[]) => new Set(all.map(({ outcome }) => outcome));
 const details = (all: Attempt[]) =>
   all.flatMap(({ warnings }) => warnings.map((one) => one.detail));
@@ -94,6 +103,26 @@ describe.skipIf(because('macOS has only one IPv4 loopback address', process.plat
       expect(outcomes(attempts)).toEqual(new Set(['up']));
       const named = attempts.flatMap(({ findings = [] }) => findings.map(({ values }) => values));
       expect(named).toMatchObject(Array(4).fill({ address: [A], works: [B] }));
+    });
+
+    it('report one again after a minute, if extra rounds brought its failures within seconds', async () => {
+      const skip = moveClock();
+      const site = await serve({ [A]: 502, [B]: 200, [C]: 200 }, [A, B, C]);
+      expect(details(await site.repeat(6))).toHaveLength(3);
+      skip(60_000);
+      expect(details([await site.check()])).toEqual([`${A}: HTTP 502 Bad Gateway; ${B} answered`]);
+      skip(60_000);
+      expect(details(await site.repeat(3))).toEqual([]);
+    });
+
+    it('get every second check of an agent whose region takes turns with two others', async () => {
+      const skip = moveClock();
+      const site = await serve({ [A]: 200, [B]: 200, [C]: 200 }, [A, B, C]);
+      for (let i = 0; i < 6; i++) {
+        await site.check();
+        skip(90_000);
+      }
+      expect(site.requests).toEqual([A, B, A, C, A, B]);
     });
 
     it('get no further request when all fail', async () => {

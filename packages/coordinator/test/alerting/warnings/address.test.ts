@@ -49,6 +49,18 @@ test('the restart of one server raises none', () => {
   expect([...shop.play(6, FAILED_TRIAL, often), ...shop.play(30, upAt(A), often)]).toEqual([]);
 });
 
+test('an address that only one region has seen recover does not hide the next that fails', () => {
+  const C = '192.0.2.13';
+  const shop = warned();
+  expect(shop.play(1, upAt(B))).toEqual(['resolved']);
+  const next = { ...values, address: [C], offered: [A, B, C] };
+  const failed = {
+    ...FAILED_TRIAL,
+    findings: [{ code: 'address_tried', detail: '', values: next }],
+  };
+  expect(shop.play(4, failed)).toEqual([`shop.example fails at ${C}`]);
+});
+
 test('failures by chance raise none', () => {
   const shop = watch('address');
   for (let i = 0; i < 10; i++)
