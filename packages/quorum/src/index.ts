@@ -1,4 +1,5 @@
 export { decideRound, mayBeDown, requiredOf } from './decide-round.ts';
+export { failsByTurns } from './intermittent.ts';
 export { isMajority } from './majority.ts';
 export { MOST_EXTRA_ROUNDS } from './grey-failure.ts';
 export { confirmedStateOf, hasConfirmedState } from './confirmed-state.ts';

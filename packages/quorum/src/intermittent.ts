@@ -14,10 +14,14 @@
  */
 import { change, type Draft } from './draft.ts';
 import { wasTurnedAway } from './turned-away.ts';
-import type { ClosedRound, Intermittent } from './types.ts';
+import type { ClosedRound, Intermittent, MonitorState } from './types.ts';
 
 const TRANSIENT_FAILURE = 12;
 const FULL = 46;
+
+/** Whether several failures have passed lately. One may have been an outage. */
+export const failsByTurns = ({ intermittent }: MonitorState): boolean =>
+  (intermittent?.score ?? 0) > TRANSIENT_FAILURE;
 
 /** Call after the round has been applied. */
 export function weighFailures(draft: Draft, round: ClosedRound): void {

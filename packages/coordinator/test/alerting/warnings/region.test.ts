@@ -70,6 +70,13 @@ test('by default, it opens with the round that confirms the failure', () => {
   expect(open.map((problems) => problems?.length ?? 0).join('')).toBe('00110');
 });
 
+test('while requests fail by chance, a region is named only after eight failures in a row', () => {
+  const chance = ['us', 'us', 'none', 'ap', 'none', 'us', 'none'];
+  const open = openAfter([...chance, ...times(9, 'eu')], 'on').slice(chance.length);
+  expect(open.map((problems) => problems?.length ?? 0).join('')).toBe('000000011');
+  expect(open.at(-1)).toMatchObject([{ summary: 'The shop fails from eu' }]);
+});
+
 test('a warning from memory outlasts the rounds that ask other regions', () => {
   const monitor = monitorOf('shop');
   let state = initialState(1, buildEngineConfig(monitor));

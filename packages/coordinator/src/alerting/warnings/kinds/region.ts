@@ -7,11 +7,13 @@
  *     any     -- two voting groups have failed for a minute ---------> a regional outage, until its end
  *     any     -- its regions recover, or are no longer observed -----> none
  *
+ * While requests fail and pass by turns, a region is named only once it has failed too often for chance.
  * A second opinion that blames the own link raises it too.
  */
 import { isCheckedByRegions, isStrictAbout, warningLimitMs } from '@trustmonitor/protocol';
 import {
   confirmedStateOf,
+  failsByTurns,
   isRegionalOutage,
   isVetoed,
   listAffected,
@@ -26,6 +28,8 @@ import { readSigns } from '../../../messages/signs.ts';
 
 /** A fault of the own link is not published, so a short one needs no message. */
 const OWN_LINK_MS = 180_000;
+/** If every second request fails, so many in a row do once in 256. A long interval does not wait for them. */
+const BEYOND_CHANCE = { votes: 8, withinMs: 300_000 };
 
 export const REGION = warningKind<Suspects>({
   name: 'region',
@@ -90,6 +94,7 @@ function lookAtPartial(seen: SeenRound): WarningDetails[] | undefined {
   const affected = listAffected(state);
   const problem = describePartial(seen, affected, isOutage);
   if (problem === undefined) return undefined;
+  if (!isOutage && open.length === 0 && mayBeChance(seen, affected)) return undefined;
   if (!isOutage) return [{ ...problem, stage: Math.max(before, 1 + affected.length) }];
   const stage = Math.max(wasOutage ? before : 1, affected.length);
   const failures = (seen.failures ?? seen.results).filter(({ region }) =>
@@ -103,6 +108,22 @@ function lookAtPartial(seen: SeenRound): WarningDetails[] | undefined {
   // A store that keeps passed checks knows the last one better.
   const onset = { signs, failedAtMs, passedAtMs: failedAtMs - monitor.intervalMs };
   return [{ ...problem, stage, isRegionalOutage: true, onset }];
+}
+
+/** Whether other failures have passed lately, and those of the regions may be more of the same. */
+function mayBeChance({ state, round, monitor }: SeenRound, affected: readonly string[]): boolean {
+  if (!failsByTurns(state)) return false;
+  const runs = (state.regional?.regions ?? [])
+    .filter(({ region }) => affected.includes(region))
+    .flatMap(({ failing }) => failing ?? []);
+  const nextAtMs = round.closedAt + monitor.intervalMs;
+  return (
+    runs.length > 0 &&
+    runs.every(
+      ({ votes, since }) =>
+        votes < BEYOND_CHANCE.votes && nextAtMs - since < BEYOND_CHANCE.withinMs,
+    )
+  );
 }
 
 function findResolution({ state, open, limitMs }: SeenRound): string | undefined {
