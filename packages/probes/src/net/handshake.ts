@@ -29,7 +29,7 @@ export interface Route {
 /** Longer than a lost packet takes to be sent again. */
 const STALL_MS = 2_000;
 const MIN_TRIAL_MS = 1_000;
-const SETTING = 'write `plainHello: true` under `tls`';
+const SETTING = 'write `plainHello: true` under `tls` (for HTTP, `http.tls`)';
 const NEVER = (): Promise<never> => new Promise(() => undefined);
 
 export async function shakeHands(run: Run, route: Route): Promise<TLSSocket> {

@@ -141,7 +141,7 @@ describe('a firewall that refuses a hello of two packets', () => {
     ]);
     expect([page, api, plain].map(summarise)).toEqual([['tls_handshake'], WARNS, ['up']]);
     expect(page.failure?.detail).toMatch(
-      /^a small TLS hello works, but .* `plainHello: true` under `tls`$/,
+      /^a small TLS hello works, but .* `plainHello: true` under `tls` \(for HTTP, `http\.tls`\)$/,
     );
     expect(api.warnings[0]?.detail).toBe(page.failure?.detail);
   });

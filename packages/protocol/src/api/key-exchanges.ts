@@ -5,7 +5,7 @@ import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 export const KeyExchangeResource = Strict({
   monitor: Slug,
   target: Type.String(),
-  /** Such as `X25519MLKEM768`. Null if no agent could tell: it is too old, or its network refuses large TLS hellos. */
+  /** Such as `X25519MLKEM768`. Null if no check has passed, or no agent could tell: it is too old, or its network refuses large TLS hellos. */
   keyExchange: Nullable(Type.String()),
   postQuantum: Nullable(Type.Boolean()),
   checkedAt: Timestamp,

@@ -22,12 +22,12 @@ const COLUMNS: Column<KeyExchangeResource>[] = [
 export function keyExchangesCommand({ terminal, settings }: Context): Command {
   return withApiData(new Command('key-exchanges'))
     .description('list which monitored sites are post-quantum')
-    .option('--classic', 'only those that are not')
+    .option('--classic', 'only those that are not, or are unknown')
     .action(async (_own: unknown, command: Command) => {
       const options = command.optsWithGlobals<ApiDataOptions & { readonly classic?: true }>();
       const api = await connectApi(options, settings);
       const all = await api.list('/v1/key-exchanges', KeyExchangeResource, {});
-      const shown = options.classic ? all.filter(({ postQuantum }) => postQuantum === false) : all;
+      const shown = options.classic ? all.filter(({ postQuantum }) => postQuantum !== true) : all;
       if (options.json === true) terminal.json(shown);
       else if (shown.length > 0) terminal.table(shown, COLUMNS);
       else if (all.length > 0) terminal.say('No monitor has a classic key exchange.');

@@ -54,3 +54,12 @@ test('names the weakest key exchange that a region saw, and leaves out monitors 
     ['unnamed', null, null],
   ]);
 });
+
+test('lists a site that has never passed as unknown', async () => {
+  await network.watch('failing', {}, 'down');
+  const { data } = await network.api.get<{ data: KeyExchangeResource[] }>('/v1/key-exchanges');
+  expect(data.find(({ monitor }) => monitor === 'failing')).toMatchObject({
+    keyExchange: null,
+    postQuantum: null,
+  });
+});

@@ -12,11 +12,12 @@ import {
   uuid7Time,
   type Monitor,
   type Result,
+  type Uuid7,
 } from '@trustmonitor/protocol';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import { selectMonitorPlaces } from '../../../platform/store/monitor-lists.ts';
 import { selectMonitors } from '../../../platform/store/monitors.ts';
-import { selectLastGood } from '../../../platform/store/rounds/index.ts';
+import { selectLastGood, selectLastRounds } from '../../../platform/store/rounds/index.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -29,7 +30,7 @@ export function keyExchangeRoutes(app: Router, { database, clock }: ApiContext):
     teams: 'filtered',
     summary: 'List the TLS key exchange of each monitor, and whether it is post-quantum',
     description:
-      'Leaves out monitors that are paused, or have passed no check over TLS in two days. So a page can be short or empty, and still have a successor.',
+      'That of an HTTPS or `tls` monitor that has passed no check in two days is null. Leaves out monitors that are paused or unchecked, and others that have passed no check over TLS. So a page can be short or empty, and still have a successor.',
     querystring: Strict({ ...PageQuery.properties, ...MonitorSelection }),
     response: { 200: PageOf(KeyExchangeResource) },
     handler: async (request) => {
@@ -56,12 +57,33 @@ export function keyExchangeRoutes(app: Router, { database, clock }: ApiContext):
         database,
         monitors.map(({ id }) => ({ monitor: id, round })),
       );
+      const failing = monitors.filter((one) => !passes.has(one.id) && asksForTls(one));
+      const rounds = await selectLastRounds(
+        database,
+        failing.map(({ id }) => id),
+      );
+      const lastRounds = new Map(rounds.map(({ monitor, id }) => [monitor, id]));
       return {
         ...page,
-        data: monitors.flatMap((one) => showKeyExchange(one, passes.get(one.id)) ?? []),
+        data: monitors.flatMap(
+          (one) =>
+            showKeyExchange(one, passes.get(one.id)) ??
+            showUnknown(one, lastRounds.get(one.id)) ??
+            [],
+        ),
       };
     },
   });
+}
+
+const asksForTls = ({ check }: Monitor): boolean =>
+  check.type === 'tls' || /^https:/i.test(targetOf(check));
+
+/** A result that failed names no key exchange. */
+function showUnknown({ id, check }: Monitor, round?: Uuid7): KeyExchangeResource | null {
+  if (round === undefined) return null;
+  const checkedAt = formatTimestamp(uuid7Time(round));
+  return { monitor: id, target: targetOf(check), keyExchange: null, postQuantum: null, checkedAt };
 }
 
 function showKeyExchange(
