@@ -27,6 +27,7 @@ export {
   asRecovered,
   asUpToDate,
   carryOver,
+  withPagerKeys,
   withStoredEvents,
   type CarriedAlert,
 } from './stored/carry-over.ts';

@@ -1,6 +1,7 @@
 /** What a team's channel gets in place of a message that is not its own: a page, but no details. Pure. */
 import { type AlertMessage, type Message, buildStory } from './story.ts';
 import type { WithheldMessage } from './kinds/withheld.ts';
+import type { OtherMembers } from '@trustmonitor/alerting';
 import type { Story } from '@trustmonitor/channels';
 import type { GroupFields } from './group-words.ts';
 import { pagesOf } from './links.ts';
@@ -45,11 +46,14 @@ export function fitOthers(
 ): GroupFields {
   return {
     ...(end && { end: { ...end, monitors: end.monitors.filter(({ first }) => sees(first.id)) } }),
-    ...(others && {
-      others: { ...others, monitors: others.monitors.filter(({ id }) => sees(id)) },
-    }),
+    ...(others && { others: keepSeen(others, sees) }),
   };
 }
+
+const keepSeen = (others: OtherMembers, sees: (monitor: string) => boolean): OtherMembers => ({
+  ...others,
+  monitors: others.monitors.filter(({ id }) => sees(id)),
+});
 
 /** Leaves the monitors of other teams out of a notice. */
 export function fitNotice(message: AlertMessage, sees: (monitor: string) => boolean): AlertMessage {
@@ -59,6 +63,13 @@ export function fitNotice(message: AlertMessage, sees: (monitor: string) => bool
     return monitors.length === message.monitors.length ? message : { ...rest, monitors };
   }
   if (message.type === GAP) return fitFindings(message, sees);
+  if ('topic' in message && message.outages) {
+    const outages = message.outages.map(({ members, ...one }) => ({
+      ...one,
+      ...(members && { members: keepSeen(members, sees) }),
+    }));
+    return { ...message, outages };
+  }
   if (!('agents' in message)) return message;
   const agents = message.agents.map((one) => ({ ...one, monitors: one.monitors.filter(sees) }));
   return { ...message, agents };

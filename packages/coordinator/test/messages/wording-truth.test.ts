@@ -8,6 +8,7 @@ import {
   type Line,
   type PageContext,
 } from '../../src/notifying/in-memory/write-pages.ts';
+import { teamMessage } from '../../src/notifying/delivery/team-message.ts';
 import type { IncidentMessage } from '../../src/messages/kinds/incident.ts';
 import { LocalTime } from '../../src/messages/local-time.ts';
 import { buildStory, type Message } from '../../src/messages/story.ts';
@@ -204,4 +205,13 @@ test('the text of a message keeps each standard fact once, and one at the top st
     own,
   ];
   expect(wordings.map(countTargets)).toEqual([1, 1, 1, 0]);
+});
+
+test('an unrecorded outage names only the members that its reader may see', async () => {
+  const monitors = ['ours', 'theirs'].map((id) => ({ id, name: id }));
+  const page = asUnrecorded({ ...OUTAGE, others: { down: 2, recovered: 0, monitors } });
+  const views = { listMonitors: () => Promise.resolve([OUTAGE.monitor.id, 'ours']) };
+  const seen = await teamMessage(views as never, page, { isLimited: true } as never, '');
+  expect(buildStory(seen).facts).toContainEqual({ label: 'Also down', value: 'ours and 1 more' });
+  expect(JSON.stringify(seen)).not.toContain('theirs');
 });

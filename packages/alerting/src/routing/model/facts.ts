@@ -17,6 +17,8 @@ export type AlertKind = 'incident' | 'warning' | 'flapping' | 'slo' | 'notice' |
 export interface AlertFacts {
   /** Stable for the alert's lifetime: an incident id, `flapping/MONITOR`, ... */
   readonly key: string;
+  /** The key that its messages have, if that is another: an outage without an incident is sent as a notice. */
+  readonly sentAs?: string;
   readonly kind: AlertKind;
   /** The source that sent it. Its alerts share no message with others, so that none waits for a storm. */
   readonly source?: string;

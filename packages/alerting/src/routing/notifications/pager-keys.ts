@@ -53,7 +53,7 @@ function passOn(turn: Turn, opener: AtPager): void {
   const mustStop = !isSilent && unanswered === undefined && receiver.role === 'responder';
   if (!mustRing && !mustStop && turn.atMs < passesOnAt(alert, turn)) return;
   const next = withNotified(
-    { ...heir.receiver, knownAs: receiver.knownAs ?? alert.facts.key },
+    { ...heir.receiver, knownAs: receiver.knownAs ?? alert.facts.sentAs ?? alert.facts.key },
     {
       isDeduplicated: false,
       ack: !isSilent ? 'none' : unanswered ? 'earlier' : 'current',

@@ -17,6 +17,8 @@ import {
   withNotified,
   type Receiver,
 } from '../model/receiver.ts';
+import { isPager } from '../receivers/destinations.ts';
+import { hadMessage } from '../told/told.ts';
 
 /** The events that exist only in memory count from here, so that they are newer than any stored one. */
 export const FIRST_MEMORY_EVENT = 2 ** 50;
@@ -63,6 +65,18 @@ export function carryOver(stored: AlertState, carried: CarriedAlert): AlertState
 export function carryInto({ id, facts }: AlertChange, carried: CarriedAlert): AlertState {
   const empty = { ...carried.state, facts, newest: id, acknowledged: null, over: null };
   return carryOver(withReceivers(empty, []), carried);
+}
+
+/** For an outage without an incident. Its pagers keep the key that it was sent under, so that its incident goes on there. */
+export function withPagerKeys(alert: AlertState, config: RoutingConfig): AlertState {
+  const { sentAs } = alert.facts;
+  if (sentAs === undefined) return alert;
+  const receivers = alert.receivers.map((one) =>
+    isPager(one, config) && isFiring(one) && hadMessage(one)
+      ? { ...one, knownAs: one.knownAs ?? sentAs }
+      : one,
+  );
+  return withReceivers(alert, receivers);
 }
 
 /** An outage has got its incident. Programs, which follow each incident by its id, hear it open. People have had their message. */
@@ -132,8 +146,10 @@ function mergeLogs(stored: AlertState, carried: AlertState): Receiver[] {
     // Memory did not know the incident, so its recovery has not closed the incident's page.
     const isOwed = isUnrecorded && known !== undefined && isFiring(known);
     if (isOwed && receiver.state.status === 'resolved') continue;
-    if (known === undefined || notifiedAt(receiver) >= notifiedAt(known))
-      merged.set(addressOf(receiver), receiver);
+    if (known !== undefined && notifiedAt(receiver) < notifiedAt(known)) continue;
+    // The key of the incident's page must still be closed. The notice closes its own.
+    const keepsKey = isOwed && hadMessage(known);
+    merged.set(addressOf(receiver), keepsKey ? { ...receiver, knownAs: known.knownAs } : receiver);
   }
   return [...merged.values()];
 }

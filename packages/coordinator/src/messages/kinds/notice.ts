@@ -1,4 +1,5 @@
 /** A problem of the monitoring itself, and its recovery. */
+import { isWorse, type OtherMembers, type Severity } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
   type Timestamp,
@@ -6,6 +7,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
+import { listOthers } from '../group-words.ts';
 import type { Acknowledgement, AlertKind, NamedMonitor } from '../kind.ts';
 import { pagesOf } from '../links.ts';
 import { runbookUrl } from '../runbooks.ts';
@@ -39,7 +41,7 @@ export interface NoticeMessage {
   readonly summaries?: Readonly<Record<string, string>>;
   /** The monitors of unrecorded outages, unless there are too many to describe. */
   readonly targets?: readonly NamedMonitor[];
-  /** For a wording: the unrecorded outages, or the first of many. */
+  /** The unrecorded outages, or the first of many. */
   readonly outages?: readonly UnrecordedOutage[];
   /** How many monitors it leaves two minutes overdue. */
   readonly unchecked?: number;
@@ -54,6 +56,9 @@ export interface UnrecordedOutage {
   readonly reason: string;
   /** How many further monitors of its incident group it speaks for. */
   readonly others: number;
+  /** Both only in a page, and as its incident would have them. */
+  readonly members?: OtherMembers;
+  readonly severity?: Severity;
   readonly isReminder: boolean;
   /** Checks have seen it up again, and all that the message speaks for. */
   readonly isAllClear: boolean;
@@ -71,6 +76,12 @@ export const isUnrecordedPage = (message: {
   message.type === 'monitoring.failing' &&
   'topic' in message &&
   message.topic === 'outage.unrecorded';
+
+const UNRECORDED_KEY = 'outage.unrecorded/';
+
+/** The key under which receivers track a monitor's outage that has no incident. */
+export const writeUnrecordedKey = (monitor: string): string => UNRECORDED_KEY + monitor;
+export const isUnrecordedKey = (key: string): boolean => key.startsWith(UNRECORDED_KEY);
 
 type About = Pick<NoticeMessage, 'topic' | 'subjects'>;
 
@@ -264,6 +275,13 @@ function byTopic(some: readonly NoticeNews[]): [NoticeTopic, NoticeNews[]][] {
     .filter(([, about]) => about.length > 0);
 }
 
+/** The worst of its outages. One that it does not describe is taken to be down. */
+function rateOutages({ subjects, outages = [] }: NoticeMessage): Severity {
+  return subjects
+    .map((id) => outages.find(({ monitor }) => monitor.id === id)?.severity ?? 'critical')
+    .reduce((worst, one) => (isWorse(one, worst) ? one : worst), 'info');
+}
+
 export const NOTICE: AlertKind<NoticeMessage> = {
   types: {
     'monitoring.failing': 'failing',
@@ -285,6 +303,8 @@ export const NOTICE: AlertKind<NoticeMessage> = {
       'server.limited',
       'fleet.held',
     ].includes(topic);
+    const severity =
+      isQuiet || topic === 'oncall.gap' ? 'warning' : message.unchecked ? 'critical' : 'error';
     return {
       lead: describeSpan(message, isOver, time),
       facts: [
@@ -292,6 +312,9 @@ export const NOTICE: AlertKind<NoticeMessage> = {
         ...ackFacts(message, time),
         ...factIf('Note', message.acknowledged?.note),
         ...(message.targets ?? []).flatMap((monitor) => placeFacts({ ...message, monitor })),
+        ...(message.outages ?? []).flatMap(({ members }) =>
+          members ? listOthers({ others: members }, false) : [],
+        ),
       ],
       fields: [
         fact('Topic', topic),
@@ -299,8 +322,7 @@ export const NOTICE: AlertKind<NoticeMessage> = {
         ...timeFacts(message, false),
       ],
       links: linksTo({ Open: links.notices, Runbook: links.runbook }),
-      severity:
-        isQuiet || topic === 'oncall.gap' ? 'warning' : message.unchecked ? 'critical' : 'error',
+      severity: isUnrecordedPage(message) ? rateOutages(message) : severity,
       ...(isQuiet && { isQuiet }),
       alert: isOver ? 'close' : message.type === 'monitoring.acknowledged' ? 'acknowledge' : 'open',
       // Notified together, but resolved individually.

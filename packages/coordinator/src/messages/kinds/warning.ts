@@ -197,17 +197,15 @@ type Words = Pick<Story, 'title' | 'lead' | 'facts' | 'isStillFailing'>;
 function describeProblem(message: WarningMessage, time: LocalTime): Words {
   const { kind, summary, reason, regions, others } = message;
   const lead = describeSpan(message, false, time);
+  const what = summary + countOthers(others?.down);
   const isByRegion =
     (kind === 'region' || kind === 'unconfirmed') &&
     regions.some((one) => reason.startsWith(`${one}: `));
-  if (!isByRegion) return { title: time.convert(`${summary}: ${reason}`), lead, facts: [] };
+  if (!isByRegion) return { title: time.convert(`${what}: ${reason}`), lead, facts: [] };
   // The summary names the regions, so what they all saw is said once.
   const seen = regions.reduce((text, one) => text.replace(`; ${one}: `, '\n'), `; ${reason}`);
   const [first = reason, ...different] = new Set(seen.split('\n').slice(1));
-  const [what, why] = [
-    summary + countOthers(others?.down),
-    time.convert(different.length === 0 ? first : reason),
-  ];
+  const why = time.convert(different.length === 0 ? first : reason);
   // Details follow a reason in parentheses.
   const short = different.length === 0 ? why.replace(/ \(.*/s, '') : why;
   const title =

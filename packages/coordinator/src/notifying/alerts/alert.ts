@@ -99,9 +99,11 @@ export const isOpen = ({ resolvedAtMs }: Alert): boolean => resolvedAtMs === nul
 
 export const isWaiting = (alert: Alert): boolean => isOpen(alert) && alert.ack === null;
 
-/** A pager knows an incident by the key of the regional outage that it continues. */
-export const listKeys = ({ facts, state }: Alert): string[] =>
-  [facts.key, state?.continues ?? []].flat();
+/** A pager may know an incident by another key: that of the regional outage or the notice that it continues, or of its group. */
+export function listKeys({ facts, state }: Alert): string[] {
+  const known = (state?.receivers ?? []).flatMap(({ knownAs }) => knownAs ?? []);
+  return [...new Set([facts.key, state?.continues ?? [], known].flat())];
+}
 
 /** From the message of an `acknowledged` event. */
 export function readAck(message: AlertMessage | undefined): AlertAck | null {

@@ -101,9 +101,10 @@ export async function findFormerName(
 }
 
 function teamNotice(message: AnyNotice, among: readonly string[], apiUrl: string): Message {
-  if (!('topic' in message) || COMMON_TOPICS.includes(message.topic))
-    return fitNotice(message, (id) => among.includes(id));
+  const sees = (id: string): boolean => among.includes(id);
   const isTheirs =
-    message.topic === 'outage.unrecorded' && message.subjects.every((id) => among.includes(id));
-  return isTheirs ? message : withhold(message, apiUrl);
+    !('topic' in message) ||
+    COMMON_TOPICS.includes(message.topic) ||
+    (message.topic === 'outage.unrecorded' && message.subjects.every(sees));
+  return isTheirs ? fitNotice(message, sees) : withhold(message, apiUrl);
 }

@@ -2,6 +2,7 @@
 import type { AlertChange, AlertFacts } from '@trustmonitor/alerting';
 import type { AlertState } from '@trustmonitor/alerting/routing';
 import { isIncident } from '../../messages/kinds/incident.ts';
+import { writeUnrecordedKey } from '../../messages/kinds/notice.ts';
 import type { AlertMessage } from '../../messages/story.ts';
 import type { Change } from './news.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -72,10 +73,11 @@ export class MemoryOutages {
    */
   toEvent({ isOver, facts, message }: Change, routesStored: boolean): NewEvent | null {
     const known = this.#outages.get(message.monitor.id);
+    const sentAs = writeUnrecordedKey(message.monitor.id);
     if (known === undefined) {
       if (isOver) return null;
       this.#unrecorded.add(facts.key);
-      return { step: 'opened', facts, message };
+      return { step: 'opened', facts: { ...facts, sentAs }, message };
     }
     const { key, verdict } = known.facts;
     if (!isOver && verdict === facts.verdict) return null;
@@ -88,7 +90,7 @@ export class MemoryOutages {
     const same = { incident, since, links, verify, ...(isOver && end) };
     return {
       step: isOver ? 'resolved' : 'updated',
-      facts: { ...facts, key },
+      facts: { ...facts, key, ...(this.isUnrecorded(key) && { sentAs }) },
       message: { ...message, ...same },
     };
   }

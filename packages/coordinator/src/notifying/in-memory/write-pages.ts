@@ -23,7 +23,7 @@ import {
 } from '../../messages/kinds/notice.ts';
 import { prepareAlert } from '../../messages/prepare.ts';
 import { nameAcknowledger } from '../../messages/story-facts.ts';
-import type { Message } from '../../messages/story.ts';
+import { buildStory, type Message } from '../../messages/story.ts';
 import { addToolLinks } from '../../messages/tool-links.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { readChannelId } from '../../recipients/channels/former-table.ts';
@@ -166,6 +166,11 @@ function describeOutages(run: Run, context: PageContext): NoticeMessage[] {
     state: describeOwnState(one),
     reason: one.reason,
     others: (areAllClear ? one.others?.recovered : one.others?.down) ?? 0,
+    ...(one.type !== 'incident.resolved' &&
+      one.type !== 'incident.acknowledged' && {
+        severity: buildStory(one).severity,
+        ...(one.others && { members: one.others }),
+      }),
     isReminder: one.type in REPEATS,
     isAllClear: areAllClear,
   }));

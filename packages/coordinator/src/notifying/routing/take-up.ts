@@ -4,7 +4,7 @@
  *     stored alert ------------------------------------------> goes on from where memory left it
  *     stored alert, recovered in memory -- a round fails ----> pages again; until then it is silent
  *     warning that opened or got worse in memory ------------> its stored events are no news
- *     outage without an incident -- the incident opens ------> the incident continues its escalation
+ *     outage without an incident -- the incident opens ------> the incident continues its escalation, and its alerts at pagers
  *                                -- it recovers before that -> dropped; its notice sends the recovery
  *     member of a group ---------- the incident opens ------> its events wait for the incidents of its peers
  *     outage that ended in memory -- its incident opens late -> as a stored alert that recovered in memory
@@ -23,6 +23,7 @@ import {
   carryOver,
   isFiring,
   receiversOf,
+  withPagerKeys,
   type AlertState,
   type RoutingState,
 } from '@trustmonitor/alerting/routing';
@@ -51,7 +52,8 @@ export async function takeUpCarried(
   state: RoutingState,
   { events, isMore, config, atMs }: Turn,
 ): Promise<{ state: RoutingState; events: AlertChange[]; isAnyLeft: boolean }> {
-  const rows = await selectCarried(tx);
+  const withKeys = (one: Carried): Carried => ({ ...one, state: withPagerKeys(one.state, config) });
+  const rows = (await selectCarried(tx)).map((row) => ({ ...row, carried: withKeys(row.carried) }));
   const alerts = new Map(state.alerts);
   const openings = events.filter(({ step }) => step === 'opened');
   const firing = [...alerts.values()].filter(({ over }) => over === null);

@@ -24,6 +24,8 @@ function readAlertState(state = 'state') {
     hasFiringReceiver: `${state} -> 'tracks' @> '[{"knows": "open"}]'`,
     isRoutedTo: (channel: string): string => hasReceiver(`'channel', ${channel}`),
     isFiringAt: (channel: string): string => hasReceiver(`'channel', ${channel}, 'knows', 'open'`),
+    isFiringUnder: (channel: string, key: string): string =>
+      hasReceiver(`'channel', ${channel}, 'knows', 'open', 'knownAs', ${key}`),
   };
 }
 

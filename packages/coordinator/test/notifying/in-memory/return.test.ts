@@ -215,3 +215,77 @@ test.for([
     ]);
   },
 );
+
+test.for([
+  ['after its return', 'a'],
+  ['before its return', 'b'],
+] as const)(
+  'a group that began without the database is one alert at a pager, which outlasts a first recovery %s',
+  async ([when, letter]) => {
+    const [pager, hook] = [`pager-${letter}`, `hook-${letter}`];
+    const [first, ...rest] = [1, 2, 3, 4].map((n) => `${letter}${n}`) as [string, ...string[]];
+    const key = `outage.unrecorded/${first}`;
+    await put(pager, inboxes.pager(pager, letter));
+    await put(hook, inboxes.webhook(hook));
+    await callOk(api, 'PUT', '/v1/routing', { notify: [pager, hook], groupInterval: '0s' });
+    for (const id of [first, ...rest]) {
+      network.voteAll(id, 'up');
+      await api.create(id);
+      await api.verdict(id, 'up');
+    }
+    const findTrigger = () =>
+      inboxes.receiver.messages.findLast(
+        ({ body }) => body['routing_key'] === letter.repeat(32) && body['payload'] !== undefined,
+      )?.body['payload'] as { summary: string; custom_details: Record<string, string> } | undefined;
+    const listActions = () =>
+      Object.entries(inboxes.pages(letter)).filter(([one]) => one !== 'database.away');
+    const countNotices = () =>
+      sql.count('notice', "topic = 'outage.unrecorded' and subject = $1 and ended_at is null", [
+        first,
+      ]);
+    const isPassedOn = () =>
+      /^.[234] is down, and 2 monitors with it: [^:]+$/.test(findTrigger()?.summary ?? '');
+    await copied();
+
+    proxy.cut();
+    onTestFinished(() => proxy.restore());
+    const fault = failAt(`192.0.2.${letter === 'a' ? 21 : 22}`);
+    network.behave(first, fault);
+    await until('the page', findTrigger);
+    for (const id of rest) network.behave(id, fault);
+    await until('all members', () => findTrigger()?.summary.includes('3 monitors with it'));
+    expect(findTrigger()).toMatchObject({ severity: 'critical' });
+    expect(findTrigger()!.custom_details['Also down']!.split(', ').toSorted()).toEqual(rest);
+
+    if (when === 'before its return') {
+      network.voteAll(first, 'up');
+      await until('the key to be passed on', async () => {
+        await network.fastForwardUnstored(5_000);
+        return isPassedOn();
+      });
+    }
+    proxy.restore();
+    for (const id of rest) await api.incidentOf(id, 'open');
+    if (when === 'after its return') {
+      await api.incidentOf(first, 'open');
+      await until('its notice', countNotices);
+      network.voteAll(first, 'up');
+      await network.fastForwardUntil('the key to be passed on', isPassedOn);
+    }
+    await network.fastForwardUntil(
+      'the end of its notice',
+      async () => (await countNotices()) + (await sql.count('outbox_turn')) === 0,
+    );
+    expect(listActions()).toEqual([[key, expect.stringMatching(/^(trigger ?)+$/)]]);
+    const { data } = await api.get<{ data: { whoKnows: { text: string } }[] }>(
+      `/v1/alerts?monitor=${rest[0]}`,
+    );
+    expect(data[0]!.whoKnows.text).toContain(pager);
+
+    for (const id of rest) network.voteAll(id, 'up');
+    await network.fastForwardUntil('the end', () =>
+      inboxes.pages(letter)[key]?.endsWith('resolve'),
+    );
+    expect(listActions().map(([one]) => one)).toEqual([key]);
+  },
+);

@@ -4,6 +4,7 @@ import type { Queryable } from '../../../platform/store/database.ts';
 import { findAddressee } from '../../delivery/addressee.ts';
 import { selectContinuations } from '../../../messages/carried-table.ts';
 import type { FiringNotice } from './notices.ts';
+import { isTakenOver } from './unrecorded-table.ts';
 import { enqueue } from '../../delivery/enqueue.ts';
 import { recoveredMessages, type NoticeMessage } from '../../../messages/kinds/notice.ts';
 
@@ -21,7 +22,10 @@ export async function sendOwedRecoveries(
   return sent;
 }
 
-/** If an incident has continued an outage, its recovery is enough for a phone or a chat. Programs and pagers track the notice by its key. */
+/**
+ * If an incident has continued an outage, its recovery is enough for a phone or a chat. Programs and pagers track the notice by its
+ * key. At a pager, the incident takes that key over, and it stays open until the last of its group has recovered.
+ */
 async function findOwedRecoveries(
   db: Queryable,
   channel: string,
@@ -30,13 +34,13 @@ async function findOwedRecoveries(
   const known = ended.filter(({ channels }) => channels?.includes(channel) === true);
   const addressee = await findAddressee(db, channel);
   if (addressee === null) return known;
-  if (channelKindOf(addressee.stored.definition.type).traits.perGroup === 'each') return known;
+  const { perGroup, isPaging } = channelKindOf(addressee.stored.definition.type).traits;
+  const isContinued = async (notice: FiringNotice): Promise<boolean> => {
+    if (notice.topic !== 'outage.unrecorded') return false;
+    if (perGroup === 'each') return isPaging && isTakenOver(db, notice, channel);
+    return (await selectContinuations(db, [notice.subject], notice.sinceMs)).length > 0;
+  };
   const owed: FiringNotice[] = [];
-  for (const notice of known) {
-    const { topic, subject, sinceMs } = notice;
-    const incidents =
-      topic === 'outage.unrecorded' ? await selectContinuations(db, [subject], sinceMs) : [];
-    if (incidents.length === 0) owed.push(notice);
-  }
+  for (const notice of known) if (!(await isContinued(notice))) owed.push(notice);
   return owed;
 }
