@@ -54,7 +54,7 @@ const FAULTS: Fault[] = [
   ['a pager keeps the alert about flapping open', 'routing/notifications/enqueue.ts', "kind === 'incident' && perGroup === undefined", 'false', 'a crash loop ends with an outage that lasts', 'left open'],
   ['a pager gets each member of a group', 'routing/holds/deduplicate.ts', '!getsGroupAsOne(receiver, context.config)', 'isPager(receiver, context.config)', 'a host recovers site by site', 'woken too often: pager'],
   ['a pager hears of no member that joins', 'routing/notifications/group-news.ts', 'atPager || (perGroup && !isCall)', 'perGroup && !isCall', 'three follow the one that nobody answers', 'not at the pager'],
-  ['a pager’s incident is passed on without its key', 'routing/notifications/pager-keys.ts', 'knownAs: receiver.knownAs ?? alert.facts.key', 'knownAs: undefined', 'the first site of a host recovers, and the rest are acknowledged', 'no end: pager'],
+  ['a pager’s incident is passed on without its key', 'routing/notifications/pager-keys.ts', 'knownAs: receiver.knownAs ?? alert.facts.sentAs ?? alert.facts.key', 'knownAs: undefined', 'the first site of a host recovers, and the rest are acknowledged', 'no end: pager'],
 ];
 
 const ENTRY = {

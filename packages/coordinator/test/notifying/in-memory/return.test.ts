@@ -216,6 +216,11 @@ test.for([
   },
 );
 
+interface Trigger {
+  readonly summary: string;
+  readonly custom_details: Record<string, string>;
+}
+
 test.for([
   ['after its return', 'a'],
   ['before its return', 'b'],
@@ -233,12 +238,16 @@ test.for([
       await api.create(id);
       await api.verdict(id, 'up');
     }
-    const findTrigger = () =>
-      inboxes.receiver.messages.findLast(
-        ({ body }) => body['routing_key'] === letter.repeat(32) && body['payload'] !== undefined,
-      )?.body['payload'] as { summary: string; custom_details: Record<string, string> } | undefined;
+    // The pager also gets notices, and what earlier tests have left.
+    const listTriggers = () =>
+      inboxes.receiver.messages
+        .map(({ body }) => body as { dedup_key?: string; payload?: Trigger })
+        .filter(({ payload }) => new RegExp(`^${letter}\\d is `).test(payload?.summary ?? ''));
+    const findTrigger = () => listTriggers().at(-1)?.payload;
     const listActions = () =>
-      Object.entries(inboxes.pages(letter)).filter(([one]) => one !== 'database.away');
+      Object.entries(inboxes.pages(letter)).filter(([one]) =>
+        listTriggers().some(({ dedup_key: own }) => own === one),
+      );
     const countNotices = () =>
       sql.count('notice', "topic = 'outage.unrecorded' and subject = $1 and ended_at is null", [
         first,
