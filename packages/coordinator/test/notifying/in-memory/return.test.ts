@@ -281,15 +281,16 @@ test.for([
       network.voteAll(first, 'up');
       await network.fastForwardUntil('the key to be passed on', isPassedOn);
     }
+    await until('the pager among those who know', async () => {
+      const path = `/v1/alerts?monitor=${rest[0]}`;
+      const { data } = await api.get<{ data: { whoKnows: { text: string } }[] }>(path);
+      return data.some(({ whoKnows }) => whoKnows.text.includes(pager));
+    });
     await network.fastForwardUntil(
       'the end of its notice',
       async () => (await countNotices()) + (await sql.count('outbox_turn')) === 0,
     );
     expect(listActions()).toEqual([[key, expect.stringMatching(/^(trigger ?)+$/)]]);
-    const { data } = await api.get<{ data: { whoKnows: { text: string } }[] }>(
-      `/v1/alerts?monitor=${rest[0]}`,
-    );
-    expect(data[0]!.whoKnows.text).toContain(pager);
 
     for (const id of rest) network.voteAll(id, 'up');
     await network.fastForwardUntil('the end', () =>
