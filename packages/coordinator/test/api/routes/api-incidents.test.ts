@@ -348,6 +348,8 @@ describe('an incident that does not recover', () => {
 
 test('a worsened incident can be acknowledged again, and keeps the first acknowledgement', async () => {
   const { sql } = network;
+  // A turn of the router that is under way would undo the change.
+  await network.stored();
   await sql.rows(
     `update alert set state = jsonb_set(state, '{acknowledged}', 'null') where key = $1`,
     [id],
