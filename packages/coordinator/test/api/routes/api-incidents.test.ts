@@ -348,10 +348,11 @@ describe('an incident that does not recover', () => {
 
 test('a worsened incident can be acknowledged again, and keeps the first acknowledgement', async () => {
   const { sql } = network;
-  // A turn of the router that is under way would undo the change.
+  // The router reads its state again only if the version differs.
   await network.stored();
   await sql.rows(
-    `update alert set state = jsonb_set(state, '{acknowledged}', 'null') where key = $1`,
+    `with turn as (update alert_turn set version = version + 1)
+     update alert set state = jsonb_set(state, '{acknowledged}', 'null') where key = $1`,
     [id],
   );
   const body = { note: 'all of it' };
