@@ -98,14 +98,8 @@ export * from './parsing/json-scanner.ts';
 export * from './values/normalize.ts';
 export * from './parsing/text-file.ts';
 export * from './parsing/text-slips.ts';
-export {
-  dateStep,
-  Instant,
-  formatTimestamp,
-  parseInstant,
-  parseTimestamp,
-  Timezone,
-} from './values/time.ts';
+export { dateStep, formatTimestamp, parseInstant, parseTimestamp } from './values/time.ts';
+export { Instant, Timezone } from './values/time-schemas.ts';
 export { allowAnyStatus, allowsStatus, compare } from './assertions/comparison.ts';
 export * from './messages/trace.ts';
 export { TrafficAssertion, formatTrafficAssertion } from './assertions/traffic-assertion.ts';

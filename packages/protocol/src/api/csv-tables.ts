@@ -3,7 +3,8 @@ import type { CsvColumns } from './csv.ts';
 import { percentOf } from '../values/percent.ts';
 import type { ReviewRow } from './alert-review.ts';
 import type { AlertResource } from './alerts.ts';
-import { outageLength, type IncidentResource } from './incidents.ts';
+import type { IncidentResource } from './incidents.ts';
+import { outageLength } from './outage-length.ts';
 import type { PastCheck } from './look-back.ts';
 import type { MonitorUptime } from './uptime.ts';
 

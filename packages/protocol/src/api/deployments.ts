@@ -4,7 +4,7 @@ import { DeployedVersion } from '../evidence-schemas/gate.ts';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { ServiceName } from '../selectors/service.ts';
 import { writtenText } from '../parsing/text.ts';
-import { Instant } from '../values/time.ts';
+import { Instant } from '../values/time-schemas.ts';
 
 const FINAL_OUTCOMES = ['succeeded', 'failed', 'rolled_back'] as const;
 

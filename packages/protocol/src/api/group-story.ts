@@ -1,6 +1,7 @@
 /** What happened to the members of an incident group, as the console and the write-up tell it. */
 import { describeGroupReason } from './incident-groups.ts';
-import { outageLength, type IncidentResource, type TimelineEntry } from './incidents.ts';
+import type { IncidentResource, TimelineEntry } from './incidents.ts';
+import { outageLength } from './outage-length.ts';
 
 type Members = readonly IncidentResource[];
 

@@ -36,6 +36,8 @@ export * from './agent-words.ts';
 export * from './regions.ts';
 export * from './notices.ts';
 export * from './page.ts';
+export * from './import-owner.ts';
+export * from './outage-length.ts';
 export * from './owner.ts';
 export * from './plan.ts';
 export * from './resource-kinds.ts';

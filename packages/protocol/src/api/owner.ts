@@ -8,6 +8,3 @@ export const OwnerName = Type.String({
   examples: ['acme/shop'],
 });
 export type OwnerName = Static<typeof OwnerName>;
-
-/** The owner of what the console imports, or sets up for a client. No file stands behind it. */
-export const IMPORT_OWNER = 'import';

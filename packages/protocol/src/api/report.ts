@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
-import { Timezone } from '../values/time.ts';
+import { Timezone } from '../values/time-schemas.ts';
 
 /** The most monitors of a group that one document or link covers. */
 export const MAX_GROUP_REPORTS = 200;

@@ -2,7 +2,7 @@ import Type, { type Static } from 'typebox';
 import { Millis, Strict } from '../schema.ts';
 import { CheckCommon } from './common.ts';
 import { durationAt, type TargetInput } from './input.ts';
-import { CronOf, Timezone } from '../values/time.ts';
+import { CronOf, Timezone } from '../values/time-schemas.ts';
 import { checkKind } from './kind.ts';
 import { type Fields } from './written-fields.ts';
 import { formatDuration } from '../values/duration.ts';

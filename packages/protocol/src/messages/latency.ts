@@ -4,13 +4,16 @@
  * can have taken, which a finding gives where the two differ.
  */
 import { KEY_EXCHANGE_FINDING } from './key-exchange.ts';
-import { MACHINE_FINDING, type Finding, type Phases, type Result, type Step } from './result.ts';
+import type { Finding, Phases, Result, Step } from './result.ts';
 
 type Timed = Pick<Result, 'phases' | 'response'> & { readonly findings?: readonly Finding[] };
 
 /** That of a ping is its mean round trip. Agents before 0.8.0 give how long `ping` ran as the total. */
 export const leastLatencyUsOf = ({ phases, response }: Timed): number =>
   response?.icmp?.meanUs ?? phases.totalUs;
+
+/** A finding that explains nothing: with a down vote, an agent signs an id that all agents on its machine share. */
+export const MACHINE_FINDING = 'machine';
 
 /** Released coordinators and verifiers know that this code explains no failure. */
 const DELAY_FINDING = 'mistimed';

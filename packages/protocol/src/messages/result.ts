@@ -204,8 +204,5 @@ export const resultParser = signedMessageParserOf<typeof ResultV1 | typeof Resul
 export const warningsOf = (result: Result): readonly Warning[] =>
   result.v === 1 ? [] : result.warnings;
 
-/** A finding that explains nothing: with a down vote, an agent signs an id that all agents on its machine share. */
-export const MACHINE_FINDING = 'machine';
-
 /** What a check saw at another address than that of its response: `host`, `address`, `offered` and, if it failed, `failure` and `works`. */
 export const ADDRESS_FINDING = 'address_tried';

@@ -3,7 +3,8 @@ import Type, { type Static } from 'typebox';
 import { DAY_MS, MINUTE_MS, formatDuration, parseDuration } from '../values/duration.ts';
 import { Millis, Slug, Strict, Timestamp } from '../schema.ts';
 import { Selector } from '../selectors/selector.ts';
-import { Instant, formatTimestamp, parseInstant, CronOf, Timezone } from '../values/time.ts';
+import { CronOf, Instant, Timezone } from '../values/time-schemas.ts';
+import { formatTimestamp, parseInstant } from '../values/time.ts';
 import { inputParserOf, writtenText } from '../parsing/text.ts';
 import { DurationInput, badField, missing, refuseFields } from '../parsing/bad-field.ts';
 

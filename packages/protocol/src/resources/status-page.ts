@@ -4,7 +4,7 @@ import { Selector } from '../selectors/selector.ts';
 import { INPUT_LIMITS } from '../limits.ts';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
-import { Timezone } from '../values/time.ts';
+import { Timezone } from '../values/time-schemas.ts';
 
 const Line = writtenText(
   Type.String({

@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
-import { Instant } from '../values/time.ts';
+import { Instant } from '../values/time-schemas.ts';
 
 export const UpdatePhase = Type.Enum(
   ['investigating', 'identified', 'monitoring', 'resolved', 'postmortem'],
