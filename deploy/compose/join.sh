@@ -14,7 +14,7 @@ ask() { # PATH JSON FIELD: posts, and prints one field of the answer
 }
 
 for region in eu-west us-east ap-south; do
-  join=$(ask /v1/agents/join-tokens "{\"region\":\"$region\"}" token)
+  join=$(ask /v1/join-tokens "{\"region\":\"$region\"}" token)
   printf '%s\n' "$join" |
     docker compose run --rm --no-deps --no-TTY --entrypoint trustmonitor "agent-$region-1" \
       agent join --url http://coordinator-1:7070 --name "$region-1" --data /var/lib/trustmonitor

@@ -60,7 +60,7 @@ async function command(...words: string[]): Promise<string> {
 }
 
 async function startAgent(region: string, url: string): Promise<void> {
-  const { body } = await api.call('POST', '/v1/agents/join-tokens', { region });
+  const { body } = await api.call('POST', '/v1/join-tokens', { region });
   await writeFile(stack.at('token'), (body as JoinTokenResource).token);
   const [name, data] = [`${region}-1`, ['--data', stack.at(region)]];
   await succeed([

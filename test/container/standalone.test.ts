@@ -80,7 +80,7 @@ test(
     await until('a check', () => target.requests.get('local'));
 
     expect((await api.call('POST', '/v1/regions', { region: 'eu-west' })).status).toBe(201);
-    const invited = await api.call('POST', '/v1/agents/join-tokens', { region: 'eu-west' });
+    const invited = await api.call('POST', '/v1/join-tokens', { region: 'eu-west' });
     const data = ['--data', join(folder, 'elsewhere')];
     await succeed(
       ['agent', 'join', '--name', 'far', ...data],

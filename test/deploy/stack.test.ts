@@ -167,7 +167,7 @@ async function startCoordinator(n: 1 | 2, databaseUrl: string): Promise<void> {
 }
 
 async function startAgent(region: string): Promise<void> {
-  const { body } = await api.call<{ token: string }>('POST', '/v1/agents/join-tokens', { region });
+  const { body } = await api.call<{ token: string }>('POST', '/v1/join-tokens', { region });
   const name = `${region}-1`;
   const folder = at('agents', name);
   mkdirSync(folder, { recursive: true });

@@ -58,7 +58,7 @@ test('an own agent that restarts with an expired credential gets a new one', asy
 
 test('an agent that joined waits with an expired credential until the stack has restarted', async () => {
   const body = { region: 'eu-west' };
-  const invited = await api.call<{ token: string }>('POST', '/v1/agents/join-tokens', body);
+  const invited = await api.call<{ token: string }>('POST', '/v1/join-tokens', body);
   await writeFile(stack.at('token'), invited.body.token);
   const own = ['--name', 'eu-2', '--data', stack.at('eu-2'), '--token-file', stack.at('token')];
   await promisify(execFile)(process.execPath, [CLI, 'agent', 'join', '--url', stack.url, ...own]);

@@ -110,7 +110,8 @@ describe('tofu', async () => {
 
   async function drawAll(dice: Dice): Promise<Drawn[]> {
     const all: Drawn[] = [];
-    for (const type of listResourceTypes()) {
+    // A region needs the root key: see terraform-fleet.test.ts.
+    for (const type of listResourceTypes().filter(({ kind }) => kind.name !== 'region')) {
       const { kind } = type;
       for (const [i, base] of listBases(type).entries()) {
         if (!isLongRun && i % 6 !== 0) continue;

@@ -276,7 +276,7 @@ async function report(): Promise<void> {
 /** An agent joins, and another tries to with the same token. */
 async function joinTwice(): Promise<void> {
   const region = REGIONS[0] ?? '';
-  const invited = await api.call<{ token: string }>('POST', '/v1/agents/join-tokens', { region });
+  const invited = await api.call<{ token: string }>('POST', '/v1/join-tokens', { region });
   const { token } = invited.body;
   planted.set('join token', token);
   const folder = dirname(network.adminTokenFile);

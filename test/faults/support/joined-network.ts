@@ -77,7 +77,7 @@ export async function startJoinedNetwork(
   const broker = await internet.reach('broker', nats.url);
 
   async function invite(region: string, more = {}): Promise<string> {
-    const { status, body } = await api.call<{ token: string }>('POST', '/v1/agents/join-tokens', {
+    const { status, body } = await api.call<{ token: string }>('POST', '/v1/join-tokens', {
       region,
       ...more,
     });

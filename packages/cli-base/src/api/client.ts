@@ -36,6 +36,7 @@ import {
 } from '@trustmonitor/protocol';
 import { LogClient } from './log-client.ts';
 import type { Settings } from '../settings.ts';
+import Type from 'typebox';
 import { answerParser } from './answers.ts';
 import { locateApi, type ApiLocation, type ApiOptions } from './locate.ts';
 import { streamLines } from './stream.ts';
@@ -43,6 +44,10 @@ import { transportTo, type ApiRequest, type Query, type Transport } from './tran
 
 /** The API's largest page size. */
 const PAGE_SIZE = 200;
+
+// During an upgrade, a coordinator of the previous release may answer, and it sends no `id`.
+const AgentAnswer = Type.Omit(AgentResource, ['id']);
+const RegionAnswer = Type.Omit(RegionResource, ['id']);
 
 type Schema = Parameters<typeof answerParser>[0];
 type Parsed<S extends Schema> = ReturnType<ReturnType<typeof answerParser<S>>['parse']>;
@@ -218,12 +223,20 @@ export class ApiClient {
     return this.bytes(route('/v1/incidents/{id}/evidence', { id, format }), onWarning);
   }
 
-  agents(): Promise<AgentResource[]> {
-    return this.list('/v1/agents', AgentResource);
+  async agents(): Promise<AgentResource[]> {
+    const agents = await this.list('/v1/agents', AgentAnswer);
+    return agents.map((one) => ({ id: one.agent, ...one }));
   }
 
-  regions(): Promise<RegionResource[]> {
-    return this.list('/v1/regions', RegionResource);
+  /** Including the empty ones. */
+  async allRegions(): Promise<RegionResource[]> {
+    const regions = await this.list('/v1/regions', RegionAnswer);
+    return regions.map((one) => ({ id: one.region, ...one }));
+  }
+
+  /** Those that vote. */
+  async regions(): Promise<RegionResource[]> {
+    return (await this.allRegions()).filter(({ empty }) => empty !== true);
   }
 
   invite(body: RequestBody<'/v1/agents/join-tokens', 'post'>): Promise<JoinTokenResource> {

@@ -8,6 +8,7 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { isUnknown, type Wire } from './cty.ts';
 import { describeError, warn } from './diagnostics.ts';
+import { awaitAgents } from './kinds/region.ts';
 import { SEVERITY, type Diagnostic } from './messages.ts';
 import { isOthers, requireOwn } from './owners.ts';
 import { refuseId, refuseTaken } from './plan.ts';
@@ -32,7 +33,7 @@ export async function writeResource(
   const [id, input] = [planned['id'] as string, toInput(fields, planned)];
   const isOwnerKnown = typeof planned['owner'] === 'string';
   const owner = isOwnerKnown ? (planned['owner'] as string) : session.owner;
-  const change = await kind.compare(session, input, id);
+  const change = await awaitAgents(session, input, () => kind.compare(session, input, id));
   const state: Wire =
     kind.hasOwner && !isOwnerKnown ? { ...planned, owner, applied_as: owner } : planned;
   if (change === null) {

@@ -57,6 +57,18 @@ export interface Value {
   readonly msgpack: Uint8Array;
 }
 
+export interface Subject {
+  readonly value: Value;
+  readonly memo: Uint8Array;
+}
+
+export interface Change {
+  readonly prior: Value;
+  readonly planned: Value;
+  readonly config: Value;
+  readonly memo: Uint8Array;
+}
+
 export interface Step {
   readonly name: string;
 }

@@ -10,6 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { hasUnknown, listLeaves, UNKNOWN, type Wire } from './cty.ts';
 import { describeFault, explainGap, warn } from './diagnostics.ts';
 import { nameOne, type Comparison, type Fault, type Kind } from './kinds/kind.ts';
+import { listEmptyRegions } from './kinds/region.ts';
 import type { Memo } from './memo.ts';
 import type { Diagnostic } from './messages.ts';
 import { planOwner } from './owners.ts';
@@ -100,7 +101,8 @@ export async function reviewChange({ session, type, prior }: Planning, planned: 
   const missing = [...refused, ...(await findMissing(session, kind, before, input))];
   const gaps = (await comparison?.listGaps().catch(nullIfRefused)) ?? [];
   const open = gaps.filter((gap) => !isClosedByRun(session, gap, input));
-  return [...describe(missing), ...printed, ...open.map(warnOfPlannedGap)];
+  const reviewed = (comparison && (await kind.review?.(session, input, comparison))) ?? [];
+  return [...describe(missing), ...printed, ...reviewed, ...open.map(warnOfPlannedGap)];
 }
 
 /** Two addresses with one id would overwrite each other. */
@@ -145,6 +147,8 @@ async function ask(session: Session, kind: Kind, input: Input, id: unknown) {
   } catch (error) {
     if (!isTrustMonitorError(error)) throw error;
     const regions = error.fields.filter(({ pointer }) => pointer === '/regions');
+    if (regions.length > 0 && (await listEmptyRegions(session, input)).length > 0)
+      return [null, []] as const;
     return [null, regions.map(({ detail }) => ({ path: ['regions'], what: detail }))] as const;
   }
 }

@@ -6,32 +6,22 @@ import { destroyResource, writeResource } from './change.ts';
 import { hasUnknown, pack, parseSaved, unpack } from './cty.ts';
 import { describeError, describeFault } from './diagnostics.ts';
 import { packMemo, readMemo } from './memo.ts';
-import type { Handlers, Value } from './messages.ts';
+import type { Change, Handlers, Subject } from './messages.ts';
 import { giveUp, planChange, reviewChange, validate } from './plan.ts';
 import { importResource, readDataSource, refresh } from './read.ts';
 import { listResourceTypes, type ResourceType } from './resource-types.ts';
 import { Run } from './run.ts';
-import { describeBlock, listFields, type Field } from './schema.ts';
+import { describeBlock, listFields } from './schema.ts';
 import { ProviderConfig, Session } from './session.ts';
+import { listTokenHandlers, listTokenTypes } from './token-resources.ts';
 import { fromSaved, toInput } from './values.ts';
 
-interface Subject {
-  readonly value: Value;
-  readonly memo: Uint8Array;
-}
-
-interface Change {
-  readonly prior: Value;
-  readonly planned: Value;
-  readonly config: Value;
-  readonly memo: Uint8Array;
-}
-
 const TYPES = listResourceTypes();
-const PROVIDER_FIELDS = listFields(ProviderConfig, ['token']);
+const TOKEN_TYPES = listTokenTypes();
+const PROVIDER_FIELDS = listFields(ProviderConfig, ['token', 'rootPassphrase']);
 
-const describeAll = (pick: (type: ResourceType) => readonly Field[]) =>
-  Object.fromEntries(TYPES.map((type) => [type.name, { block: describeBlock(pick(type)) }]));
+const describeAll = (types: readonly Pick<ResourceType, 'name' | 'fields'>[]) =>
+  Object.fromEntries(types.map(({ name, fields }) => [name, { block: describeBlock(fields) }]));
 
 export function createProvider(settings: Settings): Handlers {
   const run = new Run();
@@ -45,8 +35,8 @@ export function createProvider(settings: Settings): Handlers {
         isSchemaOptional: true,
       },
       provider: { block: describeBlock(PROVIDER_FIELDS) },
-      resources: describeAll(({ fields }) => fields),
-      dataSources: describeAll(({ dataFields }) => dataFields),
+      resources: describeAll([...TYPES, ...TOKEN_TYPES]),
+      dataSources: describeAll(TYPES.map(({ name, dataFields }) => ({ name, fields: dataFields }))),
     }),
     ValidateProviderConfig: () => ({}),
     ConfigureProvider({ config }: Pick<Change, 'config'>) {
@@ -65,38 +55,45 @@ export function createProvider(settings: Settings): Handlers {
         };
       }
     },
-    // Requests are short, and one that is cut off would leave its result out of the state.
-    StopProvider: () => ({}),
+    // Only waits end. A request that is cut off would leave its result out of the state.
+    StopProvider() {
+      run.isStopped = true;
+      return {};
+    },
     ValidateDataResourceConfig: () => ({}),
-    ...listResourceHandlers(run, () => session),
+    ...dispatchByType(run, () => session),
   };
 }
 
-function listResourceHandlers(run: Run, findSession: () => Session | null): Handlers {
+function listResourceHandlers(
+  type: ResourceType,
+  run: Run,
+  findSession: () => Session | null,
+): Handlers {
   const known = () => requireKnown(findSession());
   return {
-    ValidateResourceConfig: forResource(run, (type, { value }: Subject) => ({
+    ValidateResourceConfig: ({ value }: Subject) => ({
       diagnostics: validate(type, unpack(value) ?? {}),
-    })),
+    }),
     // Terraform calls this first for every address in its state.
-    UpgradeResourceState: forResource(run, (type, { saved }: { saved: { json: Buffer } }) => {
+    UpgradeResourceState: ({ saved }: { saved: { json: Buffer } }) => {
       const state = fromSaved(type.fields, parseSaved(saved.json.toString()));
       run.entry(type.kind.name, state['id'] as string).isInState = true;
       return { state: pack(state) };
-    }),
-    ReadResource: forResource(run, async (type, { value, memo }: Subject) => {
+    },
+    ReadResource: async ({ value, memo }: Subject) => {
       const state = unpack(value);
       return { state: pack(state && (await refresh(known(), type, state))), memo };
-    }),
-    ReadDataSource: forResource(run, async (type, { value }: Subject) => ({
+    },
+    ReadDataSource: async ({ value }: Subject) => ({
       state: pack(await readDataSource(known(), type, unpack(value) ?? {})),
-    })),
-    ImportResourceState: forResource(run, async (type, { id }: { id: string }) => {
+    }),
+    ImportResourceState: async ({ id }: { id: string }) => {
       const { state, memo, diagnostics } = await importResource(known(), type, id);
       const imported = { type: type.name, value: pack(state), memo: packMemo(memo) };
       return { resources: [imported], diagnostics };
-    }),
-    PlanResourceChange: forResource(run, async (type, request: Change) => {
+    },
+    PlanResourceChange: async (request: Change) => {
       const [prior, config] = [unpack(request.prior), unpack(request.config)];
       if (config === null) {
         if (prior !== null) giveUp(run, type, prior);
@@ -113,32 +110,44 @@ function listResourceHandlers(run: Run, findSession: () => Session | null): Hand
         replacedBy: isReplaced ? [{ steps: [{ name: 'id' }] }] : [],
         diagnostics: isRepeated ? [] : await reviewChange(planning, state),
       };
-    }),
-    ApplyResourceChange: forResource(run, async (type, request: Change) => {
+    },
+    ApplyResourceChange: async (request: Change) => {
       const [prior, planned] = [unpack(request.prior), unpack(request.planned)];
       const { state, diagnostics } = await (planned === null
         ? destroyResource(known(), type, prior ?? {})
         : writeResource(known(), type, planned, prior));
       return { state: pack(state), memo: request.memo, diagnostics };
-    }),
+    },
   };
 }
 
-/** After an error, the state stays as it was. */
-function forResource<Request>(
-  run: Run,
-  handle: (type: ResourceType, request: Request) => object | Promise<object>,
-) {
-  return async (request: Request & { readonly type: string } & Partial<Change>) => {
-    const type = TYPES.find(({ name }) => name === request.type);
-    if (type === undefined) throw new Error(`this release has no resource ${request.type}`);
+/** Passes each call to the handler of its resource type. After an error, the state stays as it was. */
+function dispatchByType(run: Run, findSession: () => Session | null): Handlers {
+  const served = [
+    ...TYPES.map((type) => ({ ...type, handlers: listResourceHandlers(type, run, findSession) })),
+    ...TOKEN_TYPES.map((type) => ({
+      ...type,
+      handlers: listTokenHandlers(type, () => requireKnown(findSession())),
+    })),
+  ];
+  const dispatch = async (method: string, request: { readonly type: string } & Partial<Change>) => {
+    const { fields = [], handlers } = served.find(({ name }) => name === request.type) ?? {};
+    const handle = handlers?.[method];
+    if (handle === undefined) throw new Error(`this release has no resource ${request.type}`);
     try {
-      return await run.during(() => handle(type, request));
+      return await run.during(() => handle(request as never));
     } catch (error) {
-      const diagnostics = describeError(type.fields, error);
-      return { state: request.prior, memo: request.memo, diagnostics };
+      return {
+        state: request.prior,
+        memo: request.memo,
+        diagnostics: describeError(fields, error),
+      };
     }
   };
+  const methods = served.flatMap(({ handlers }) => Object.keys(handlers));
+  return Object.fromEntries(
+    methods.map((method) => [method, (request: never) => dispatch(method, request)]),
+  );
 }
 
 function requireKnown(session: Session | null): Session {

@@ -25,6 +25,7 @@ const REFERENCES: Readonly<Record<string, Readonly<Record<string, Target>>>> = {
   status_page: { 'updates.channel': 'channel' },
   routing: { notify: 'recipient', 'escalate.notify': 'recipient' },
   escalation: { notify: 'recipient', 'escalate.notify': 'recipient' },
+  region: { team: 'team' },
   team: { channels: 'channel' },
   user: { 'roles.team': 'team' },
 };

@@ -3,6 +3,7 @@ import { RESOURCE_KINDS } from '@trustmonitor/protocol';
 import { describeFiled } from './kinds/filed.ts';
 import type { Kind } from './kinds/kind.ts';
 import { TEAM, USER } from './kinds/people.ts';
+import { REGION } from './kinds/region.ts';
 import { ESCALATION, ROUTING } from './kinds/routing.ts';
 import { describeOutput, listFields, type Field } from './schema.ts';
 
@@ -40,6 +41,7 @@ export const KINDS: readonly Kind[] = [
   ESCALATION,
   TEAM,
   USER,
+  REGION,
 ];
 
 export const listResourceTypes = (): ResourceType[] => KINDS.map(describeKind);

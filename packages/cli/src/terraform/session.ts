@@ -18,6 +18,7 @@ const text = (description: string) => Type.Optional(Type.String({ minLength: 1, 
 export const ProviderConfig = Strict({
   url: text('The address of the server. Default: TM_URL, or the stack in TM_DATA_DIR.'),
   token: text('An API token. Default: TM_TOKEN, or the content of TM_TOKEN_FILE.'),
+  rootPassphrase: text('The passphrase of the root key on the server, for changes of regions.'),
   owner: Type.Optional(OwnerName),
   takeOver: Type.Optional(
     Type.Boolean({ description: 'Take imported resources over from other owners.' }),
@@ -45,19 +46,22 @@ export class Session {
   /** The owner of what this run creates. Terraform does not name the workspace, so the default is random. */
   readonly owner: string;
   readonly takesOver: boolean;
+  /** For the body of a request that the root signs. */
+  readonly signing: { readonly passphrase?: string };
   readonly run: Run;
   readonly #connect: () => Promise<ApiClient>;
   #api: Promise<ApiClient> | undefined;
   #turn: Promise<unknown> = Promise.resolve();
 
   constructor(
-    { url, token, owner, takeOver = false }: ProviderConfig,
+    { url, token, rootPassphrase, owner, takeOver = false }: ProviderConfig,
     settings: Settings,
     run: Run,
   ) {
     this.namedOwner = owner;
     this.owner = owner ?? `terraform/${randomBytes(4).toString('hex')}`;
     this.takesOver = takeOver;
+    this.signing = rootPassphrase === undefined ? {} : { passphrase: rootPassphrase };
     this.run = run;
     this.#connect = () =>
       connectApi({ url }, { ...settings, apiToken: token?.trim() ?? settings.apiToken });

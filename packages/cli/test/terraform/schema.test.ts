@@ -7,6 +7,7 @@ import { pack, unpack } from '../../src/terraform/cty.ts';
 import { listResourceTypes } from '../../src/terraform/resource-types.ts';
 import type { Field } from '../../src/terraform/schema.ts';
 import { warnOfPrinted } from '../../src/terraform/secrets.ts';
+import { listTokenTypes } from '../../src/terraform/token-resources.ts';
 import { toInput, toWire } from '../../src/terraform/values.ts';
 
 const SCALARS: Record<string, unknown> = { string: 'a', number: 99.9, integer: 3, boolean: false };
@@ -32,7 +33,7 @@ const listBlocks = (fields: readonly Field[]): (readonly Field[])[] => [
   ...fields.flatMap(({ block }) => (block === null ? [] : listBlocks(block))),
 ];
 
-describe.each(listResourceTypes())('$name', ({ kind, fields }) => {
+describe.each([...listResourceTypes(), ...listTokenTypes()])('$name', ({ kind, fields }) => {
   test('has distinct names that Terraform accepts', () => {
     for (const block of listBlocks(fields)) {
       const names = block.map(({ name }) => name);

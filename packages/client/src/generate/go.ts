@@ -21,9 +21,9 @@ const SCALARS = {
   any: 'any',
 };
 
-// So that a program can write back a monitor's `spec`, and set its name as a plain string.
+// So that a program can write back a monitor's `spec`, and set a name as a plain string.
 const ALIASES: Readonly<Record<string, string | undefined>> = { MonitorSpec: 'MonitorInput' };
-const PLAIN_FIELDS = new Set(['MonitorInput.name']);
+const PLAIN_FIELDS = new Set(['MonitorInput.name', 'RegionInput.region']);
 
 export function goOf(model: Model): string {
   const types = new GoTypes(model);

@@ -11,9 +11,12 @@ export function useRegionsRead(): Resource<readonly RegionResource[]> {
   });
 }
 
-/** Empty until loaded. The array is stable between reloads. */
+export const isVoting = ({ empty }: RegionResource): boolean => empty !== true;
+
+/** Those that vote. Empty until loaded. The array is stable between reloads. */
 export function useRegions(): readonly RegionResource[] {
-  return useRegionsRead().data ?? NONE;
+  const all = useRegionsRead().data ?? NONE;
+  return useMemo(() => all.filter(isVoting), [all]);
 }
 
 /** The names of the regions that match the patterns (`eu-*`). Stable while they are unchanged. */

@@ -30,7 +30,7 @@ export async function readDiagnosis(may: (scope: Scope) => boolean, signal: Abor
       ask('agents:read', () => get('/v1/borrowed-places', signal)),
       ask('channels:read', () => getAll('/v1/gaps', MAX_ROWS, signal)),
       ask('agents:read', () => get('/v1/log/witnesses', signal)),
-      ask('agents:read', () => getAll('/v1/agents/join-tokens', MAX_ROWS, signal)),
+      ask('agents:read', () => getAll('/v1/join-tokens', MAX_ROWS, signal)),
       ask('read', () => get('/v1/sharing', signal)),
     ]);
   const mail = await ask('read', () => get('/v1/mail-shortfalls', signal));

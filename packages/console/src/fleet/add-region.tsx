@@ -29,7 +29,7 @@ export function AddRegion({ rootKey, onAdded }: Props) {
       change={{ action: 'add', ...wanted }}
       labels={['Add region', `Add ${region}`]}
       apply={async (signing) => {
-        await write('POST', '/v1/regions', { region, ...wanted, ...signing });
+        await write('POST', '/v1/regions', { id: region, ...wanted, ...signing });
         reset();
         await onAdded(region);
       }}

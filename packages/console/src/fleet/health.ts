@@ -33,6 +33,7 @@ const SHORTAGES = new Map([
 
 export function judgeRegion(region: RegionResource, agents: readonly AgentResource[]): Health {
   const { drain, alive, quarantine, flagged } = region;
+  if (region.empty === true) return { tone: 'pending', words: 'No agent has joined' };
   if (drain !== null) return { tone: 'paused', words: 'Drained' };
   if (alive === 0) return { tone: 'unknown', words: 'No agent online' };
   if (quarantine !== null) return { tone: 'unknown', words: QUARANTINES[quarantine.reason] };

@@ -24,9 +24,9 @@ export function Invite({ agents }: { readonly agents: readonly AgentResource[] }
   const { data, error, reload } = useResource('/v1/join-regions');
   const act = useAction();
   const mayAddRegion = useMay('keys:write');
-  const tokens = useFirstPage('/v1/agents/join-tokens', { everyMs: 10_000 });
+  const tokens = useFirstPage('/v1/join-tokens', { everyMs: 10_000 });
   const create = async (input: JoinTokenInput): Promise<void> => {
-    const token = await write('POST', '/v1/agents/join-tokens', input);
+    const token = await write('POST', '/v1/join-tokens', input);
     setInvited({ token, known: new Set(agents.map(({ agent }) => agent)) });
     tokens.reload();
   };

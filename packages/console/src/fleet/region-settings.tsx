@@ -11,7 +11,7 @@ export function RegionSettings({ region, reload }: RegionProps) {
   const mayChange = useMay('keys:write');
   return (
     <>
-      <RegionDrain region={region} reload={reload} />
+      {region.empty !== true && <RegionDrain region={region} reload={reload} />}
       <RegionPlace region={region} reload={reload} />
       {mayChange && <RegionAccess region={region} reload={reload} />}
       {mayChange && <RegionRemoval region={region} reload={reload} />}

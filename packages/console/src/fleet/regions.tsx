@@ -1,7 +1,7 @@
 /** The Regions page: is it the targets or the regions, and where? Below that, the agents. */
 import type { AgentResource, RegionResource } from '@trustmonitor/protocol';
 import { useMemo, useRef, useState } from 'react';
-import { useRegionsRead } from '../api/regions.ts';
+import { isVoting, useRegionsRead } from '../api/regions.ts';
 import { useAll } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
 import { RegionMarks } from '../overview/map.tsx';
@@ -32,9 +32,10 @@ export function RegionsPage() {
   const [now, day] = [useComparison('now'), useComparison('day')];
   const failures = useMemo(() => findRegionalFailures(now.data?.data ?? []), [now.data]);
   const invite = useRef<HTMLDivElement>(null);
-  const regions = (read.data ?? []).toSorted(
+  const all = (read.data ?? []).toSorted(
     (a, b) => Number(a.private === true) - Number(b.private === true),
   );
+  const regions = all.filter(isVoting);
   const fleet = { regions, agents: agents.data ?? [] };
   // No headline is better than an outdated one.
   const isKnown = [read, agents, now].every(({ data, error }) => data !== null && error === null);
@@ -55,9 +56,9 @@ export function RegionsPage() {
       {agents.data !== null && <AgentUpgrade agents={agents.data} />}
       <Unvouched agents={fleet.agents} />
       <SharedMachines regions={regions} />
-      {regions.length > 0 && agents.data !== null && (
+      {all.length > 0 && agents.data !== null && (
         <section className="section region-health" aria-label="Health of the regions">
-          <RegionTable {...fleet} hours={day.data?.hours} reload={read.reload} />
+          <RegionTable {...fleet} regions={all} hours={day.data?.hours} reload={read.reload} />
           <RegionMap {...fleet} failures={failures} />
         </section>
       )}

@@ -69,6 +69,9 @@ export const JoinTokenSummary = Strict({
   /** The only name that may join with it. */
   agent: Nullable(Slug),
   reusable: Type.Boolean(),
+  state: Type.Optional(Type.Enum(['active', 'used', 'expired'])),
+  /** The agent that has joined with a one-time token. */
+  usedBy: Type.Optional(Slug),
   limit: Limit,
   /** How many of its ephemeral agents are online. */
   alive: Count,

@@ -10,6 +10,8 @@ export type QuarantineReason = Static<typeof QuarantineReason>;
 
 /** An enrolled agent, with the status from its keepalives. */
 export const AgentResource = Strict({
+  id: Slug,
+  /** The same as `id`. */
   agent: Slug,
   region: Slug,
   group: Slug,
@@ -64,12 +66,16 @@ export const RegionLocationInput = Strict({
 export type RegionLocationInput = Static<typeof RegionLocationInput>;
 
 export const RegionResource = Strict({
+  id: Slug,
+  /** The same as `id`. */
   region: Slug,
   group: Slug,
   /** It checks only the monitors that name it. Absent for other regions. */
   private: Type.Optional(Type.Boolean()),
   /** The only team that may use this private region. */
   team: Type.Optional(Slug),
+  /** No agent has joined it, so it checks nothing and counts in no quorum. */
+  empty: Type.Optional(Type.Boolean()),
   agents: Type.Integer(),
   alive: Type.Integer(),
   /** How many of its agents are flagged. */

@@ -1,6 +1,7 @@
 /** Adding, changing and removing regions. */
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict } from '../schema.ts';
+import { RegionResource } from './network.ts';
 
 /** Its provider or network: one group has one vote. Default: the region's name. */
 const group = Type.Optional(Slug);
@@ -14,8 +15,27 @@ const access = {
   team: Type.Optional(Nullable(Slug)),
 };
 
-export const RegionInput = Strict({ region: Slug, group, ...access, passphrase });
+export const RegionInput = Strict({
+  id: Type.Optional(Slug),
+  region: Type.Optional(Type.With(Slug, { description: 'The same as `id`.' })),
+  group,
+  ...access,
+  passphrase,
+});
 export type RegionInput = Static<typeof RegionInput>;
+
+/** It also takes a whole `RegionResource`, and ignores its status. */
+export const RegionReplacement = Strict({
+  ...Type.Partial(RegionResource).properties,
+  ...RegionInput.properties,
+});
+export type RegionReplacement = Static<typeof RegionReplacement>;
+
+export const WrittenRegion = Strict({
+  ...RegionResource.properties,
+  version: Type.Integer({ description: 'Of the key ring.' }),
+});
+export type WrittenRegion = Static<typeof WrittenRegion>;
 
 /** What is left out stays as it is. */
 export const RegionChangeInput = Strict({ ...access, passphrase });

@@ -34,7 +34,7 @@ function listCommand({ terminal, settings }: Context): Command {
     .description('list regions')
     .action(async (_own: unknown, list: Command) => {
       const options = list.optsWithGlobals<ApiDataOptions>();
-      const regions = await (await connectApi(options, settings)).regions();
+      const regions = await (await connectApi(options, settings)).allRegions();
       if (options.json === true) terminal.json(regions);
       else terminal.table(regions, COLUMNS);
     });
@@ -46,7 +46,8 @@ const REASONS = {
   lost: 'no agent is connected',
 } as const;
 
-function votesCell({ quarantine, drain }: RegionResource): Cell {
+function votesCell({ empty, quarantine, drain }: RegionResource): Cell {
+  if (empty === true) return { text: 'not until an agent joins', colour: 'yellow' };
   if (drain !== null) {
     const reason = drain.reason === '' ? '' : `: ${drain.reason}`;
     return { text: `drained by ${drain.by}${reason}`, colour: 'yellow' };

@@ -72,6 +72,8 @@ export interface Kind {
   show(session: Session, id: string): Promise<Stored | null>;
   /** Null if the server ignores it, like a window in the past. */
   compare(session: Session, input: Input, id: string): Promise<Comparison | null>;
+  /** The warnings of a planned change. Throws if it cannot be applied. */
+  review?(session: Session, input: Input, comparison: Comparison): Promise<readonly Diagnostic[]>;
   write(session: Session, writing: Writing): Promise<Written>;
   /** Returns warnings. */
   remove(session: Session, id: string, owner: string | null): Promise<readonly Diagnostic[]>;

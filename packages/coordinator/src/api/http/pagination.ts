@@ -81,3 +81,16 @@ export function keeping<T>(
     return kept.slice(0, limit);
   };
 }
+
+/**
+ * One page of a short list that is read whole; all of it without a `limit`. The cursor has the position of the page's
+ * last entry too, in case that entry is deleted.
+ */
+export function pageOfList<T extends { readonly id: string }>(
+  { limit = Infinity, cursor }: Static<typeof PageQuery>,
+  all: readonly T[],
+): Page<T> {
+  const [position, id] = readCursor(cursor, /^\d{1,9} [a-z0-9-]{1,63}$/)?.split(' ') ?? [];
+  const start = all.findIndex((one) => one.id === id) + 1 || Number(position ?? 0);
+  return pageOf(all.slice(start), limit, (last) => `${all.indexOf(last)} ${last.id}`);
+}

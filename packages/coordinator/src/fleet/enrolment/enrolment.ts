@@ -42,15 +42,16 @@ import { AwaitedJoins } from './awaited-joins.ts';
 import {
   deleteJoinToken,
   lockReusableToken,
+  selectJoinToken,
   useJoinToken,
   type JoinGrant,
 } from './join-tokens-table.ts';
 import { clearSlot, listSlots, requireRoom } from './slots.ts';
 import { selectNewestBatch } from '../../platform/store/batches.ts';
-import { notFound } from '../../platform/runtime/input-errors.ts';
 import {
   openRequest,
   refused,
+  refuseRevocation,
   requireName,
   requireSlotKeys,
   requireUsable,
@@ -168,15 +169,15 @@ export class Enrolment {
     return version;
   }
 
-  /** Also revokes a reusable token's agents, because it holds their keys. Throws `not_found`. */
+  /** Also revokes a reusable token's agents, because it holds their keys. Throws `not_found` or `conflict`. */
   async revokeToken(id: string, actor: Actor): Promise<void> {
     const { database, keyRings } = this.#deps;
     await database.transaction(async (tx) => {
-      const wasListed = await deleteJoinToken(tx, id);
+      const isDeleted = await deleteJoinToken(tx, id);
       const locked = await lockKeyRings(tx, keyRings);
       const slots = listSlots(locked.ring, id);
       if (slots.length > 0) await this.#remove(tx, slots, locked);
-      else if (!wasListed) throw notFound(`join token ${id}`);
+      else if (!isDeleted) throw refuseRevocation(id, await selectJoinToken(tx, id));
       await insertAudit(tx, { actor, action: 'join_token.revoked', subject: id });
     });
     await keyRings.refresh(database);

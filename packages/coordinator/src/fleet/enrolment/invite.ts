@@ -16,7 +16,12 @@ import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { newSecret } from '../../platform/runtime/token.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database } from '../../platform/store/database.ts';
-import { insertJoinToken, selectJoinTokens } from './join-tokens-table.ts';
+import {
+  insertJoinToken,
+  selectJoinToken,
+  selectJoinTokens,
+  type StoredJoinToken,
+} from './join-tokens-table.ts';
 import { listSlots, requireRoom } from './slots.ts';
 import { joinTokenHash, newJoinToken } from './token.ts';
 
@@ -71,24 +76,33 @@ function readTerms({ reusable, agent, limit, ttlSeconds }: JoinTokenInput): {
   return { limit: null, ttlSeconds: ttlSeconds ?? MAX_JOIN_TOKEN_SECONDS };
 }
 
-export async function listJoinTokens({
-  database,
-  keyRings: { ring },
-  roster,
-}: Deps): Promise<JoinTokenSummary[]> {
-  const tokens = await selectJoinTokens(database);
-  return tokens.map(({ id, region, agent, limit, createdBy, createdAt, expiresAt }) => ({
+export async function listJoinTokens(deps: Deps): Promise<JoinTokenSummary[]> {
+  return (await selectJoinTokens(deps.database)).map((token) => showJoinToken(token, deps));
+}
+
+export async function findJoinToken(id: string, deps: Deps): Promise<JoinTokenSummary | null> {
+  const token = await selectJoinToken(deps.database, id);
+  return token && showJoinToken(token, deps);
+}
+
+function showJoinToken(
+  token: StoredJoinToken,
+  { keyRings: { ring }, roster }: Deps,
+): JoinTokenSummary {
+  const { id, region, agent, limit, usedBy, isExpired, createdBy, createdAt, expiresAt } = token;
+  return {
     id,
     region,
     agent,
     reusable: limit !== null,
+    ...(usedBy === null ? { state: isExpired ? 'expired' : 'active' } : { state: 'used', usedBy }),
     limit: limit ?? 1,
     alive: listSlots(ring, id).filter((slot) => roster.isAlive(slot)).length,
     createdBy,
     createdAt: createdAt.toISOString(),
     expiresAt: expiresAt.toISOString(),
     ...(limit !== null && warnOfUnvouched(ring, region, id)),
-  }));
+  };
 }
 
 /** Another token's slots do not help, because their agents may be gone. */

@@ -11,6 +11,7 @@ import {
   type JoinStatement,
   type RootKey,
 } from '@trustmonitor/protocol';
+import { notFound } from '../../platform/runtime/input-errors.ts';
 import type { JoinGrant, StoredJoinToken } from './join-tokens-table.ts';
 import { listSlots } from './slots.ts';
 import { hasSeed, joinTokenHash } from './token.ts';
@@ -84,4 +85,16 @@ export function requireSlotKeys(
   );
   if (areEnrolled && signer.kid === slotKeys[0]?.kid) return;
   throw refused('the join token was first used with other keys', REUSABLE);
+}
+
+/** Revoking a used token would seem to lock its agent out, and would not. */
+export function refuseRevocation(id: string, token: StoredJoinToken | null): TrustMonitorError {
+  if (!token?.usedBy) return notFound(`join token ${id}`);
+  return new TrustMonitorError(
+    'conflict',
+    `${token.usedBy} has already joined with the token ${id}`,
+    {
+      hint: `The token works no more. To lock that agent out, run "trustmonitor agents delete ${token.usedBy}".`,
+    },
+  );
 }

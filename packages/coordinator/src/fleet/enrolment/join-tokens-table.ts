@@ -40,6 +40,8 @@ export interface StoredJoinToken extends JoinGrant {
   readonly id: string;
   /** Null for a token that works once. */
   readonly limit: number | null;
+  /** The agent that has joined with a token that works once. */
+  readonly usedBy: string | null;
   readonly createdBy: string;
   readonly createdAt: Date;
   readonly expiresAt: Date;
@@ -47,7 +49,7 @@ export interface StoredJoinToken extends JoinGrant {
 }
 
 const ID = `left(encode(hash, 'hex'), 8)`;
-const COLUMNS = `${ID} as id, region, agent, agent_limit as "limit", created_by as "createdBy",
+const COLUMNS = `${ID} as id, region, agent, agent_limit as "limit", used_by as "usedBy", created_by as "createdBy",
   created_at as "createdAt", expires_at as "expiresAt", expires_at <= $now as "isExpired"`;
 const IS_LISTED = '(agent_limit is not null or (used_at is null and expires_at > $now))';
 
@@ -57,6 +59,14 @@ export async function selectJoinTokens(db: Queryable): Promise<StoredJoinToken[]
     `select ${COLUMNS} from join_token where ${IS_LISTED} order by join_token.id`,
   );
   return rows;
+}
+
+export async function selectJoinToken(db: Queryable, id: string): Promise<StoredJoinToken | null> {
+  const { rows } = await db.query<StoredJoinToken>(
+    `select ${COLUMNS} from join_token where ${ID} = $1 order by join_token.id desc limit 1`,
+    [id],
+  );
+  return rows[0] ?? null;
 }
 
 /** Like `useJoinToken`, but leaves the token unused. */
@@ -95,10 +105,10 @@ export async function lockReusableToken(
   return rows[0] ?? null;
 }
 
-/** False if no such token is listed. */
+/** False if there is none, or it works once and was used. */
 export async function deleteJoinToken(tx: Queryable, id: string): Promise<boolean> {
   const { rows } = await tx.query(
-    `delete from join_token where ${ID} = $1 and ${IS_LISTED} returning id`,
+    `delete from join_token where ${ID} = $1 and used_by is null returning id`,
     [id],
   );
   return rows.length > 0;

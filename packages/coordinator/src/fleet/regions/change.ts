@@ -12,7 +12,6 @@ import { withPrivacy, withoutJoining, type TrustedKeyRing } from '@trustmonitor/
 import {
   PRIVATE_OPERATOR,
   TrustMonitorError,
-  type RegionChangeInput,
   type RegionInput,
   type RegionPlan,
   type RegionPlanInput,
@@ -33,11 +32,14 @@ import { stopHolding } from '../../platform/store/held-commit.ts';
 export type RegionChangeDeps = RootKeyDeps &
   PlanDeps & { readonly database: Database; readonly enrolment: Pick<Enrolment, 'revoke'> };
 
+type WantedRegion = Omit<RegionInput, 'id' | 'region'>;
+
 const COSIGN_WITHIN_MS = 20_000;
 const POLL_MS = 250;
 
 export async function addRegion(
-  { region, passphrase, ...wanted }: RegionInput,
+  region: string,
+  { passphrase, ...wanted }: WantedRegion,
   actor: Actor,
   deps: RegionChangeDeps,
 ): Promise<void> {
@@ -61,7 +63,7 @@ export async function addRegion(
 
 export async function changeRegion(
   region: string,
-  { passphrase, ...wanted }: RegionChangeInput,
+  { passphrase, ...wanted }: WantedRegion,
   actor: Actor,
   deps: RegionChangeDeps,
 ): Promise<void> {
@@ -70,7 +72,7 @@ export async function changeRegion(
   if ((await requireAllowed(database, region, change, deps)).needsRoot) {
     const isPrivate = wanted.private === true;
     const root = openRootKey(
-      `set ${region}${isPrivate ? writeFlags(wanted) : ' --public'}`,
+      `set ${region}${isPrivate ? writeFlags({ private: true, team: wanted.team ?? null }) : ' --public'}`,
       passphrase,
       deps,
     );

@@ -192,6 +192,8 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /v1/agent-upgrade': at('/v1/agent-upgrade'),
   'DELETE /v1/agent-upgrade': at('/v1/agent-upgrade', 204),
   'POST /v1/agents/join-tokens': at('/v1/agents/join-tokens', 201, { region: 'eu' }),
+  'POST /v1/join-tokens': at('/v1/join-tokens', 201, { region: 'eu' }),
+  'GET /v1/join-tokens': at('/v1/join-tokens'),
   'GET /v1/agents/join-tokens': at('/v1/agents/join-tokens'),
   'POST /v1/agents/awaited-joins': at('/v1/agents/awaited-joins', 200, { tokens: ['3fa9c2d1'] }),
   'GET /v1/sharing': at('/v1/sharing'),
@@ -212,14 +214,12 @@ const ELSEWHERE = [
   '/v1/keys/sigstore',
   // Need witnesses: test/evidence/log-gap.test.ts, and moved-starts.test.ts of the command line.
   ...['/v1/log/gap', '/v1/log/moved-starts'],
-  ...['/v1/agents/join', '/v1/join-tokens/{id}', '/v1/keyrings'],
-  ...['/v1/agents/{agent}/credential', '/v1/agents/{agent}/revoke'],
-  // Needs the root key: regions.test.ts.
-  'POST /v1/regions',
-  'PATCH /v1/regions/{region}',
+  ...['/v1/agents/join', '/v1/join-tokens/{id}', '/v1/keyrings', 'POST /v1/regions'],
+  ...['/v1/agents/{agent}/credential', '/v1/agents/{agent}/revoke', 'DELETE /v1/agents/{agent}'],
+  // Need the root key: regions.test.ts.
+  ...['PUT /v1/regions/{region}', 'PATCH /v1/regions/{region}', 'DELETE /v1/regions/{region}'],
   ...['plan', 'remove', 'revoke'].map((verb) => `/v1/regions/{region}/${verb}`),
-  ...['/v1/events', '/v1/checks'],
-  ...['/v1/borrowed-places', '/v1/globalping', '/v1/functions/{agent}'],
+  ...['/v1/events', '/v1/checks', '/v1/borrowed-places', '/v1/globalping', '/v1/functions/{agent}'],
   // Need the demo's shop: test/alerting/responding.test.ts.
   ...['/v1/demo/break', '/v1/demo/regions/{region}/break', '/v1/demo/restore'],
   // Need `up`: test/program/demo-end.test.ts.

@@ -104,7 +104,7 @@ test('a request that offers HTTP/2 is answered as any other, body and all', asyn
     upgrade: 'h2c',
     'content-type': 'application/json',
   };
-  const sent = request(`${network.api.url}/v1/agents/join-tokens`, {
+  const sent = request(`${network.api.url}/v1/join-tokens`, {
     method: 'POST',
     headers,
     agent: false,

@@ -23,7 +23,7 @@ test('a region is added once, and can be joined', async () => {
   expect(await listed()).toMatchObject({ rootKey: 'here' });
   expect((await add({ region: 'sa', group: 'ovh' })).status).toBe(201);
   expect((await add({ region: 'sa' })).status).toBe(422);
-  const invited = await network.api.call('POST', '/v1/agents/join-tokens', {
+  const invited = await network.api.call('POST', '/v1/join-tokens', {
     body: { region: 'sa' },
   });
   expect(invited.status).toBe(201);
@@ -47,7 +47,9 @@ async function send(method: string, path: string, body?: object, as: ApiClient =
 const plan = async (region: string, body: object) =>
   (await api.call<RegionPlan>('POST', `/v1/regions/${region}/plan`, { body })).body;
 const seenBy = async (as: ApiClient) =>
-  (await as.get<List<RegionResource>>('/v1/regions')).data.map(({ region }) => region);
+  (await as.get<List<RegionResource>>('/v1/regions')).data.flatMap(({ id, empty }) =>
+    empty ? [] : id,
+  );
 
 test('a plan says how quorums change, and what would be refused', async () => {
   for (const id of ['shop', 'billing', 'strict', ...AT_SITE]) network.voteAll(id, 'up');
@@ -162,6 +164,38 @@ test('it becomes public again, and is removed once no monitor needs it', async (
   expect(await sql.count('join_token', "region = 'office'")).toBe(0);
   expect(await seenBy(api)).toEqual(['ap', 'eu', 'us']);
   expect(JSON.stringify([await listed(), await api.agents()])).not.toContain('office');
+});
+
+test('a region without an agent has the six operations, and counts in no status', async () => {
+  const created = await add({ id: 'za', group: 'ovh' });
+  expect(created.body).toMatchObject({ id: 'za', region: 'za', empty: true, agents: 0 });
+  const path = created.headers.get('location')!;
+  const read = await api.call('GET', path);
+  const headers = { 'if-match': read.headers.get('etag')! };
+  const replaced = await api.call('PUT', path, { body: { ...read.body, private: true }, headers });
+  expect(replaced.body).toMatchObject({ group: 'ovh', private: true });
+  for (const method of ['PUT', 'PATCH'])
+    expect((await api.call(method, path, { body: {}, headers })).status).toBe(412);
+  expect((await api.call('DELETE', path, { headers })).status).toBe(412);
+  expect(await send('PUT', 'regions/za', { group: 'aws' })).toMatch('in the voting group ovh');
+  expect(await send('PUT', 'regions/za', { id: 'zb' })).toMatch('both za and zb');
+  expect(await send('POST', 'regions', {})).toMatch('id is missing');
+  expect(await send('DELETE', 'regions/za?dryRun=true')).toMatch('/plan says');
+  expect(await api.get('/v1/status')).toMatchObject({ regions: { total: 3 } });
+  expect(await send('DELETE', 'regions/za')).toBe('ok');
+  expect(await send('GET', 'regions/za')).toMatch(/^404/);
+});
+
+test('the lists have pages, also past an entry that was deleted', async () => {
+  const read = (path: string) => api.get<List<{ id: string }>>(`/v1/${path}`);
+  for (const _ of [1, 2]) await send('POST', 'join-tokens', { region: 'sa' });
+  for (const list of ['regions', 'agents', 'join-tokens']) {
+    const [all, first] = [await read(list), await read(`${list}?limit=2`)];
+    if (list === 'join-tokens') await send('DELETE', `${list}/${first.data[1]!.id}`);
+    const rest = await read(`${list}?cursor=${first.nextCursor}`);
+    expect([...first.data, ...rest.data].map(({ id }) => id)).toEqual(all.data.map(({ id }) => id));
+  }
+  expect(await read('agents/join-tokens')).toEqual(await read('join-tokens'));
 });
 
 test('a locked key needs its passphrase', async () => {

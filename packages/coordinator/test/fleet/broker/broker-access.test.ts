@@ -54,7 +54,7 @@ beforeEach(() => network.showLogsOnFailure());
 
 async function join(machine: string, agent = machine): Promise<void> {
   const { keys } = network.agent(machine);
-  const invited = await network.api.call<JoinTokenResource>('POST', '/v1/agents/join-tokens', {
+  const invited = await network.api.call<JoinTokenResource>('POST', '/v1/join-tokens', {
     body: { region: 'eu', agent },
   });
   const { token } = invited.body;

@@ -44,7 +44,7 @@ const witnessOf = ({ agent }: AgentKeys): Signer =>
 
 async function invite(region: string, agent?: string): Promise<string> {
   const body = agent === undefined ? { region } : { region, agent };
-  const answer = await network.api.call<JoinTokenResource>('POST', '/v1/agents/join-tokens', {
+  const answer = await network.api.call<JoinTokenResource>('POST', '/v1/join-tokens', {
     body,
   });
   expect(answer.status, answer.text).toBe(201);
@@ -67,7 +67,7 @@ const rings = async (): Promise<KeyRing[]> => {
   const signed = await network.api.get<SignedRing[]>('/.well-known/trustmonitor/keyring.json');
   return Array.from(openRings(signed), ({ payload }) => JSON.parse(decodeUtf8(payload)) as KeyRing);
 };
-const revoke = (agent: string) => network.api.call('POST', `/v1/agents/${agent}/revoke`);
+const revoke = (agent: string) => network.api.call('DELETE', `/v1/agents/${agent}`);
 
 describe('an agent with a join token', () => {
   test('is enrolled once; its votes count at once, and its evidence verifies', async () => {
@@ -139,14 +139,14 @@ describe('an agent with a join token', () => {
   });
 
   test('needs a delegated region, and an authorised inviter', async () => {
-    const unknown = await network.api.call('POST', '/v1/agents/join-tokens', {
+    const unknown = await network.api.call('POST', '/v1/join-tokens', {
       body: { region: 'mars' },
     });
     expect(unknown.body).toMatchObject({ status: 422, code: 'monitor.unknown_region' });
     expect(unknown.body.hint).toContain('ap, eu, us');
     const stranger = await network.api
       .as(null)
-      .call('POST', '/v1/agents/join-tokens', { body: { region: 'eu' } });
+      .call('POST', '/v1/join-tokens', { body: { region: 'eu' } });
     expect(stranger.body).toMatchObject({ status: 401, code: 'auth.missing' });
   });
 });
@@ -162,7 +162,7 @@ describe('an agent that is revoked', () => {
     await network.sql.rows(
       `insert into drain (kind, name, since, by, reason) values ('agent', 'ap-1', now(), 'a', '')`,
     );
-    expect((await revoke('ap-1')).status).toBe(200);
+    expect((await revoke('ap-1')).status).toBe(204);
     // A new agent with its name must not inherit the drain.
     expect(await network.sql.count('drain', 'true')).toBe(0);
     const ap = network.agent('ap-1');

@@ -17,7 +17,7 @@ const network = await testNetwork();
 await network.start();
 beforeEach(() => network.showLogsOnFailure());
 
-const TOKENS = '/v1/agents/join-tokens';
+const TOKENS = '/v1/join-tokens';
 const create = async (body: object) =>
   (await network.api.call<JoinTokenResource & Problem>('POST', TOKENS, { body })).body;
 const createReusable = (region: string) => create({ region, reusable: true, limit: 1 });

@@ -72,6 +72,8 @@ const BY_PATH: Readonly<Record<string, readonly [object, object?]>> = {
   '/v1/operator': [{ name: 'Northwind Web' }],
   '/v1/report-links': [report],
   '/v1/report-emails': [{ ...report, email: { channel: 'ops', to: ['billing@example.com'] } }],
+  '/v1/regions': [{ id: 'eu-west', group: 'hetzner' }],
+  '/v1/regions/{region}': [{ private: false }, { private: false }],
   '/v1/regions/{region}/plan': [{ action: 'change', private: true }],
   '/v1/globalping': [{ enabled: false }],
   '/v1/on-call/me/order': [{ channels: [{ id: 'ada-mail', after: '5m' }] }],

@@ -24,6 +24,7 @@ import { requirePermanent } from '../../../fleet/enrolment/slots.ts';
 import { selectEnrolledNkey } from '../../../core/agents/enrolment-table.ts';
 import { hasJoined } from '../../../core/agents/revocations.ts';
 import { rootKeyState } from '../../../fleet/regions/root-key.ts';
+import type { Actor } from '../../../platform/store/audit.ts';
 import { KEYS_BODY, ORDINARY_BODY } from '../../http/body/rules.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -53,15 +54,24 @@ export function enrolmentRoutes(app: Router, context: ApiContext): void {
     },
   });
 
+  const revoke = (agent: string, actor: Actor): Promise<number> => {
+    requirePermanent(agent);
+    return enrolment.revoke(agent, actor);
+  };
+
+  api.delete('/v1/agents/:agent', {
+    scope: 'agents:write',
+    summary: 'Delete an agent; its results are rejected from now on',
+    params: Path,
+    handler: ({ params, actor }) => revoke(params.agent, actor),
+  });
+
   api.post('/v1/agents/:agent/revoke', {
     scope: 'agents:write',
-    summary: 'Revoke an agent; its results are rejected from now on',
+    summary: 'Delete an agent, and show the version of the key ring that revokes it',
     params: Path,
     response: { 200: KeyRingResource },
-    handler: async ({ params, actor }) => {
-      requirePermanent(params.agent);
-      return { version: await enrolment.revoke(params.agent, actor) };
-    },
+    handler: async ({ params, actor }) => ({ version: await revoke(params.agent, actor) }),
   });
 
   endpoints(app, 'keys').post('/v1/keyrings', {

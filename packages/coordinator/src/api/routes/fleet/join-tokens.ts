@@ -5,48 +5,85 @@ import {
   JoinTokenResource,
   JoinTokenSummary,
   PageOf,
+  PageQuery,
   REUSABLE_TOKEN,
   Strict,
   AwaitedJoinsInput,
   AwaitedJoinsResource,
 } from '@trustmonitor/protocol';
-import { createJoinToken, listJoinTokens } from '../../../fleet/enrolment/invite.ts';
+import { createJoinToken, findJoinToken, listJoinTokens } from '../../../fleet/enrolment/invite.ts';
 import { claimsFor, installLine, writeContainerLine } from '../../../manage/installer/line.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
-import { endpoints } from '../../http/endpoints.ts';
+import { endpoints, type Endpoints } from '../../http/endpoints.ts';
+import { pageOfList } from '../../http/pagination.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
 
-export function joinTokenRoutes(app: Router, context: ApiContext): void {
+const Path = Strict({ id: JoinTokenId });
+
+/** The previous release's command line uses the second path. */
+const COLLECTIONS = [
+  { path: '/v1/join-tokens', name: 'JoinToken', notes: {} },
+  {
+    path: '/v1/agents/join-tokens',
+    name: 'AgentJoinToken',
+    notes: { deprecated: true, description: 'Use `/v1/join-tokens`.' },
+  },
+] as const;
+
+function collectionRoutes(
+  api: Endpoints,
+  { path, name, notes }: (typeof COLLECTIONS)[number],
+  context: ApiContext,
+): void {
   const { enrolment, settings } = context;
-  const api = endpoints(app, 'agents');
 
-  api.post('/v1/agents/join-tokens', {
+  api.post(path, {
     scope: 'agents:write',
-    operationId: 'createJoinToken',
+    operationId: `create${name}`,
     summary: 'Create a token with which agents join a region',
     description:
       'The token is shown only in this response. It works once, within an hour at most. If it is `reusable`, it admits ' +
       `\`limit\` ephemeral agents at a time: by default ${REUSABLE_TOKEN.defaultLimit}, for ${REUSABLE_TOKEN.defaultDays} days.`,
+    ...notes,
     body: JoinTokenInput,
     response: { 201: JoinTokenResource },
     handler: async ({ body, actor }, reply) => {
       enrolment.requireRegion(body.region);
       const claims = await claimsFor(settings, body.region);
       const created = await createJoinToken(body, claims, actor, context);
-      return reply.status(201).send({
+      reply.status(201).header('location', `/v1/join-tokens/${created.id}`);
+      return {
         ...created,
         command: `trustmonitor agent join --url ${settings.publicUrl}`,
         install: await installLine(settings, created.token),
         container: writeContainerLine(settings, created.token, created),
-      });
+      };
     },
   });
 
-  api.get('/v1/agents/join-tokens', {
+  api.get(path, {
     scope: 'agents:read',
-    operationId: 'listJoinTokens',
+    operationId: `list${name}s`,
     summary: 'List reusable join tokens, and one-time tokens that still work',
+    ...notes,
+    querystring: PageQuery,
     response: { 200: PageOf(JoinTokenSummary) },
-    handler: async () => ({ data: await listJoinTokens(context), nextCursor: null }),
+    handler: async ({ query }) => pageOfList(query, await listJoinTokens(context)),
+  });
+}
+
+export function joinTokenRoutes(app: Router, context: ApiContext): void {
+  const { enrolment } = context;
+  const api = endpoints(app, 'agents');
+  for (const collection of COLLECTIONS) collectionRoutes(api, collection, context);
+
+  api.get('/v1/join-tokens/:id', {
+    scope: 'agents:read',
+    summary: 'Show a join token, also one that was used or has expired',
+    params: Path,
+    response: { 200: JoinTokenSummary },
+    handler: async ({ params: { id } }) =>
+      found(await findJoinToken(id, context), `join token ${id}`),
   });
 
   api.post('/v1/agents/awaited-joins', {
@@ -64,7 +101,7 @@ export function joinTokenRoutes(app: Router, context: ApiContext): void {
     scope: 'agents:write',
     operationId: 'revokeJoinToken',
     summary: 'Revoke a join token, and the ephemeral agents that joined with it',
-    params: Strict({ id: JoinTokenId }),
+    params: Path,
     handler: ({ params, actor }) => enrolment.revokeToken(params.id, actor),
   });
 }

@@ -7,9 +7,13 @@ import { locateRegion, forgetLocation } from '../../../fleet/regions/locate.ts';
 
 const Path = Strict({ region: Slug });
 
-export function regionLocationRoutes(app: Router, { database, keyRings }: ApiContext): void {
+export function regionLocationRoutes(
+  app: Router,
+  { database, keyRings, enrolment }: ApiContext,
+): void {
   const api = endpoints(app, 'network');
   const requireRegion = (region: string): void => {
+    if (enrolment.regions.includes(region)) return;
     if (keyRings.members.some((member) => member.region === region)) return;
     throw notFound(`region ${region}`);
   };

@@ -9,7 +9,7 @@ import { countByVerdict } from '../../../platform/store/monitors.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { healthOf } from './health.ts';
-import { agentsOf, regionsOf } from '../fleet/network.ts';
+import { agentsOf, regionsOf } from '../fleet/show.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { listHiddenRegions, type Reach } from '../../../platform/teams/index.ts';
 
@@ -31,7 +31,9 @@ async function statusOf(context: ApiContext, reach: Reach): Promise<StatusResour
   const fleet = { trust: new Map(), quarantine, drains };
   const hidden = await listHiddenRegions(database, reach);
   const agents = agentsOf(context, fleet).filter(({ region }) => !hidden.has(region));
-  const regions = regionsOf(context, fleet).filter(({ region }) => !hidden.has(region));
+  const regions = regionsOf(context, fleet).filter(
+    ({ region, empty }) => empty !== true && !hidden.has(region),
+  );
   const { ring } = keyRings;
   return {
     network: ring.network,
