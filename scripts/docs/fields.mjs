@@ -1,5 +1,10 @@
 // The tables of monitors.md and upgrades.md in docs/reference, from the descriptions of fields, check types and judgements.
-import { CHECK_KINDS, FIELD_ROWS, JUDGEMENTS } from '../../packages/protocol/src/index.ts';
+import {
+  CHECK_KINDS,
+  FIELD_ROWS,
+  JUDGEMENTS,
+  isIdentifying,
+} from '../../packages/protocol/src/index.ts';
 import { code, tableOf } from './markdown.mjs';
 
 function yamlOf(value) {
@@ -19,7 +24,7 @@ function fieldRow([name, field]) {
   return [
     code(name),
     field.defaultText ?? (field.default === undefined ? 'none' : code(yamlOf(field.default))),
-    field.inherited === true ? 'yes' : '',
+    isIdentifying(name) ? '' : 'yes',
     field.meaning,
   ].map(rebaseLinks);
 }

@@ -30,6 +30,7 @@ export type { CompositeRule } from './check-definitions/composite-rule.ts';
 export * from './monitors/dependencies.ts';
 export * from './values/duration.ts';
 export * from './votes/failure.ts';
+export * from './monitors/filed-defaults.ts';
 export * from './monitors/filed-monitor.ts';
 export * from './monitors/listing.ts';
 export * from './evidence-schemas/log-names.ts';

@@ -3,25 +3,31 @@ import {
   type Environment,
   readMonitorsFiles,
   type Loaded,
+  type Select,
 } from '@trustmonitor/import/monitors-file';
 import { UNSET_SECRET } from '@trustmonitor/probes/validate';
 import { CHECKS } from './checks.ts';
+import { addEnvFiles } from './env-files.ts';
 import { readNamedFile, readSources } from './read-sources.ts';
 
-/**
- * Reads and validates a file or a folder. Throws only if there is nothing to read. With `allowUnset`,
- * secrets need no values: enough to validate the files, but not to apply them.
- */
+export interface LoadOptions {
+  /** Secrets need no values: enough to validate or plan the files, but not to apply them. */
+  readonly allowUnset?: boolean;
+  readonly envFile?: readonly string[] | undefined;
+  /** Loads only these monitors, and no other section. */
+  readonly select?: Select;
+}
+
+/** Reads and validates files and folders as one. Throws only if something cannot be read. */
 export async function loadMonitors(
-  path: string,
+  paths: string | readonly string[],
   env: Environment,
-  { allowUnset = false, onlyMonitors = false } = {},
+  { allowUnset = false, envFile = [], select }: LoadOptions = {},
 ): Promise<Loaded> {
-  const unsetSecret = allowUnset ? UNSET_SECRET : undefined;
-  return readMonitorsFiles(await readSources(path), {
-    env,
-    unsetSecret,
-    onlyMonitors,
+  return readMonitorsFiles(await readSources([paths].flat()), {
+    env: await addEnvFiles(env, envFile),
+    unsetSecret: allowUnset ? UNSET_SECRET : undefined,
+    select,
     readFile: readNamedFile,
     checks: CHECKS,
   });

@@ -9,18 +9,18 @@ import {
   type LoadedMonitors,
   faultsOfRefusal,
 } from '@trustmonitor/import/monitors-file';
-import { loadMonitors } from './load.ts';
+import { loadMonitors, type LoadOptions } from './load.ts';
 import { pastWindows } from './past-windows.ts';
 import { printable } from '../output/printable.ts';
 import { plural } from '../output/words.ts';
 
 /** Prints the errors and throws `ReportedError` if the files are invalid. */
 export async function loadOrReport(
-  path: string,
+  paths: string | readonly string[],
   { terminal, settings }: Context,
-  { onlyMonitors = false } = {},
+  options: LoadOptions = {},
 ): Promise<LoadedMonitors> {
-  const result = await loadMonitors(path, settings.environment, { onlyMonitors });
+  const result = await loadMonitors(paths, settings.environment, options);
   if (result.ok) return result.loaded;
   reportFaults(result.faults, terminal);
   throw new ReportedError();

@@ -74,11 +74,9 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     ['m.yaml:5:14 monitors[0].regions: no anchor &r is defined before the alias *r'],
   ],
   [
-    'a merge key',
-    `${HEAD}monitors:\n  - &b {name: a, url: http://a}\n  - <<: *b\n    name: c\n`,
-    [
-      'm.yaml:4:5 monitors[1].<<: merge keys are not read; put what monitors share under "defaults"',
-    ],
+    'an anchor under a key without x-',
+    `${SHOP}common: &common {group: a}\n`,
+    ['m.yaml:5:1 common: is not a known field; to hold anchors, rename it to "x-common"'],
   ],
   [
     'no version',

@@ -1,14 +1,21 @@
 /** A parsed YAML file with the source position of each value. */
-import { isScalar, type Document, type LineCounter, type Node } from 'yaml';
+import { isNode, isScalar, type Document, type LineCounter, type Node } from 'yaml';
 import { findMember } from '../yaml/find-member.ts';
 import type { Substituted } from './substituted.ts';
 import type { Fault, SourcePosition } from './fault.ts';
 import { fieldName, type Path } from './pointer.ts';
 
+/** A variable or a file that a value lacks. It is a fault only if the value is needed. */
+export interface Unresolved {
+  readonly path: Path;
+  readonly fault: Fault;
+}
+
 export class SourceDocument {
   readonly file: string;
   readonly value: unknown;
   readonly substituted: Substituted;
+  readonly unresolved: readonly Unresolved[];
   readonly #document: Document;
   readonly #lines: LineCounter;
 
@@ -18,12 +25,14 @@ export class SourceDocument {
     lines: LineCounter,
     value: unknown,
     substituted: Substituted,
+    unresolved: readonly Unresolved[] = [],
   ) {
     this.file = file;
     this.#document = document;
     this.#lines = lines;
     this.value = value;
     this.substituted = substituted;
+    this.unresolved = unresolved;
   }
 
   /** The position of the value at `path`, or of its parent if it is missing. */
@@ -40,6 +49,12 @@ export class SourceDocument {
   keyFault(path: Path, what: string): Fault {
     const offset = this.#offsetOf(path, 'key');
     return { ...placeAt(this.file, this.#lines, offset), field: fieldName(path), what };
+  }
+
+  /** Whether the value of this top-level key is an anchor. */
+  hasAnchor(key: string): boolean {
+    const node = findMember(this.#document.contents, key)?.value;
+    return isNode(node) && node.anchor !== undefined;
   }
 
   #offsetOf(path: Path, wanted: 'key' | 'value'): number {

@@ -1,13 +1,8 @@
 /** Finds duplicate ids, within a file or across files. */
-import {
-  MONITOR_KIND,
-  monitorNameOf,
-  slugOf,
-  type MonitorInput,
-  type ResourceKind,
-} from '@trustmonitor/protocol';
+import { MONITOR_KIND, slugOf, type ResourceKind } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
+import { findNames } from './filed-monitor.ts';
 import { at, type Path } from './pointer.ts';
 
 /** An item of a section, with its position. */
@@ -24,7 +19,7 @@ export function duplicates(kind: ResourceKind, items: readonly Placed<unknown>[]
   for (const placed of items) {
     const key = isNamed && typeof at(placed.item, ['id']) !== 'string' ? 'name' : 'id';
     const written = at(placed.item, [key]);
-    const value = written ?? (kind === MONITOR_KIND ? defaultName(placed.item) : undefined);
+    const value = written ?? (kind === MONITOR_KIND ? findNames(placed.item)?.name : undefined);
     // Invalid ids and names are reported elsewhere.
     if (typeof value !== 'string') continue;
     const id = key === 'id' ? value : slugOf(value);
@@ -40,13 +35,4 @@ export function duplicates(kind: ResourceKind, items: readonly Placed<unknown>[]
     );
   }
   return faults;
-}
-
-/** The address of a monitor without a name; undefined if it has no valid one. */
-function defaultName(item: unknown): string | undefined {
-  try {
-    return monitorNameOf(item as MonitorInput);
-  } catch {
-    return undefined;
-  }
 }

@@ -4,6 +4,7 @@ import {
   type MaintenanceInput,
   type MonitorDefaults,
   type MonitorInput,
+  type Selectable,
 } from '@trustmonitor/protocol';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -23,12 +24,15 @@ export type ReadFile = (
 /** For a secret, a schema or a logo. */
 export const MAX_NAMED_FILE_BYTES = INPUT_LIMITS['named-file-bytes'].value;
 
+/** `written` has the file's defaults, and is not validated yet. */
+export type Select = (monitor: Selectable, written: MonitorInput) => boolean;
+
 export interface Host {
   readonly env: Environment;
   /** Stands in for secrets without a value: enough to validate a file, but not to apply it. */
   readonly unsetSecret?: string | undefined;
-  /** Skips the other sections, whose variables then need no values. */
-  readonly onlyMonitors?: boolean;
+  /** Reads only these monitors. The others, and the other sections, then need no variables. */
+  readonly select?: Select | undefined;
   /** Words the fault of a variable without a value. */
   readonly describeUnset?: (name: string) => string;
   readonly readFile: ReadFile;

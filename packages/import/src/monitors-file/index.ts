@@ -2,7 +2,13 @@
 export { SourceDocument } from './document.ts';
 export { duplicates } from './duplicates.ts';
 export { type Fault, formatFault } from './fault.ts';
-export { type Checks, type Environment, MAX_NAMED_FILE_BYTES, type ReadFile } from './host.ts';
+export {
+  type Checks,
+  type Environment,
+  MAX_NAMED_FILE_BYTES,
+  type ReadFile,
+  type Select,
+} from './host.ts';
 export { type BodyOrigin, type Loaded, type LoadedMonitors, readMonitorsFiles } from './load.ts';
 export { LOGO_FIELDS, PAGE_FILE_FIELDS, logoUrlOf, readPageFile } from './page-files.ts';
 export { parseSource } from './parse-source.ts';

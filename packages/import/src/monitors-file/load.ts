@@ -3,8 +3,9 @@ import {
   MAINTENANCE_KIND,
   MONITOR_KIND,
   RESOURCE_KINDS,
+  pickApiDefaults,
+  type FiledDefaults,
   type FiledMonitor,
-  type MonitorDefaults,
   type OwnerName,
   type PlanInput,
   type ResourceKind,
@@ -19,6 +20,8 @@ import { monitorOf, windowsOf } from './filed-monitor.ts';
 import { parseSource } from './parse-source.ts';
 import { at } from './pointer.ts';
 import type { SourceText } from '../draft.ts';
+import { fieldsOf } from '../values.ts';
+import { selectMonitors, type Selection } from './select-monitors.ts';
 import { readRegionSets, withRegionsOf } from './region-sets.ts';
 import { checkTopLevel, readDefaults, readKeepOwners, readOwner, readSection } from './sections.ts';
 
@@ -59,8 +62,14 @@ export function readMonitorsFiles(texts: readonly SourceText[], host: Host): Loa
   const keepOwners = sources.map((source) => readKeepOwners(source, faults)).includes(true);
   const sets = readRegionSets(sources, faults);
   const defaultsOrigin = onlyFileWithDefaults(sources, faults);
-  const defaults = (defaultsOrigin && readDefaults(defaultsOrigin, faults, host.checks)) ?? {};
-  const sections = readSections(sources, defaults, faults, host.checks);
+  const written = fieldsOf(at(defaultsOrigin?.value, ['defaults']));
+  const selection = host.select && selectMonitors(sources, written, host.select);
+  if (selection?.faults.length)
+    return { ok: false, faults: inOrder([...faults, ...selection.faults]) };
+  const defaults =
+    (defaultsOrigin && readDefaults(defaultsOrigin, faults, host.checks, selection?.unusable)) ??
+    {};
+  const sections = readSections(sources, defaults, faults, host.checks, selection);
   if (faults.length > 0) return { ok: false, faults: inOrder(faults) };
 
   const body = {
@@ -68,7 +77,7 @@ export function readMonitorsFiles(texts: readonly SourceText[], host: Host): Loa
     ...(keepOwners ? { keepOwners } : {}),
     ...Object.fromEntries([...sections].flatMap(([kind, all]) => entryOf(kind, all, sources))),
     monitors: monitorsIn(sections).map(({ item }) => withRegionsOf(monitorOf(item), sets)),
-    defaults: withRegionsOf(defaults, sets),
+    defaults: withRegionsOf(pickApiDefaults(defaults), sets),
   } as PlanBody;
   const origin = { sections, defaults: defaultsOrigin };
   const files = texts.map(({ file }) => file);
@@ -77,16 +86,20 @@ export function readMonitorsFiles(texts: readonly SourceText[], host: Host): Loa
 
 function readSections(
   sources: readonly SourceDocument[],
-  defaults: MonitorDefaults,
+  defaults: FiledDefaults,
   faults: Fault[],
   checks: Checks,
+  selection: Selection | undefined,
 ): Sections {
   const sections = new Map<ResourceKind, readonly Placed<unknown>[]>();
   for (const kind of RESOURCE_KINDS) {
-    const items = sources.flatMap((source) => readSection(kind, source, defaults, faults, checks));
+    const items = sources.flatMap((source) =>
+      readSection(kind, source, defaults, faults, checks, selection?.skipped),
+    );
     sections.set(kind, items);
   }
-  if (faults.length === 0) faults.push(...nothingToDo(sources, [...sections.values()]));
+  if (faults.length === 0 && !selection?.skipped.size)
+    faults.push(...nothingToDo(sources, [...sections.values()]));
   // The windows and dependencies of monitors can be read only if the monitors are valid.
   const isValid = faults.length + duplicates(MONITOR_KIND, monitorsIn(sections)).length === 0;
   if (isValid) faults.push(...cycles(monitorsIn(sections)));

@@ -83,12 +83,13 @@ export function readPageFiles(
   readFile: ReadFile,
 ): FaultAtOffset[] {
   const pages = document.get('statusPages');
-  return (isSeq(pages) ? pages.items : []).flatMap((page) =>
+  return (isSeq(pages) ? pages.items : []).flatMap((page, i) =>
     PAGE_FILE_FIELDS.flatMap((field) => {
       const node = isMap(page) ? page.get(field, true) : undefined;
       if (!isScalar(node) || typeof node.value !== 'string') return [];
       const read = readPageFile(field, node.value, file, readFile);
-      if ('what' in read) return [{ offset: node.range?.[0] ?? 0, what: read.what }];
+      const path = ['statusPages', String(i), field];
+      if ('what' in read) return [{ offset: node.range?.[0] ?? 0, path, what: read.what }];
       node.value = read.text;
       return [];
     }),

@@ -1,5 +1,4 @@
 /** Parses YAML into a document, or returns all its syntax errors. */
-import { expandAliases, type AliasFault } from '../yaml/expand-aliases.ts';
 import { parseYaml } from '../yaml/parse-yaml.ts';
 import { causeIn } from '@trustmonitor/protocol';
 import { LineCounter, isScalar, visit, type Document, type YAMLError } from 'yaml';
@@ -13,7 +12,8 @@ import { fieldName, pathOf } from './pointer.ts';
 import { coerceTypes } from './types-wanted.ts';
 import { publishedSchema } from './published-schema.ts';
 import { readSchemaFiles } from './schema-files.ts';
-import { dropOtherSections } from './only-monitors.ts';
+import { resolveAnchors } from './resolve-anchors.ts';
+import { dropOtherSections } from './select-monitors.ts';
 
 export function parseSource(
   file: string,
@@ -31,26 +31,24 @@ export function parseSource(
     const place = placeAt(file, lines, second.range[0]);
     return [{ ...place, field: '', what: 'a second YAML document; write one per file' }];
   }
-  const locate = (found: readonly FaultAtOffset[]): Fault[] => {
-    const fields = nameFields(document, new Set(found.map(({ offset }) => offset)));
-    return found.map(({ offset, what }) => ({
-      ...placeAt(file, lines, offset),
-      field: fields.get(offset) ?? '',
-      what,
-    }));
-  };
-  if (host.onlyMonitors === true) dropOtherSections(document);
+  const locate = ({ offset, path, what }: FaultAtOffset): Fault => ({
+    ...placeAt(file, lines, offset),
+    field: fieldName(path),
+    what,
+  });
+  const wrong = resolveAnchors(document);
+  if (wrong.length > 0) return wrong.map(locate);
+  if (host.select !== undefined) dropOtherSections(document);
   const invisible = findInvisible(document, publishedSchema);
-  if (invisible.length > 0) return locate(invisible);
+  if (invisible.length > 0) return invisible.map(locate);
   const { faults: unset, ...substituted } = substituteEnvironment(document, host);
   coerceTypes(document, publishedSchema);
   // A logo whose variable is unset has no path to read.
   const logos = unset.length > 0 ? [] : readPageFiles(document, file, host.readFile);
-  const unresolved = [...unset, ...readSchemaFiles(document, file, host.readFile), ...logos];
-  if (unresolved.length > 0) return locate(unresolved);
-  const wrong = expandAliases(document);
-  if (wrong.length > 0) return aliasFaults(file, lines, document, wrong);
-  return new SourceDocument(file, document, lines, document.toJS() as unknown, substituted);
+  const lacking = [...unset, ...readSchemaFiles(document, file, host.readFile), ...logos];
+  if (lacking.length > 0 && host.select === undefined) return lacking.map(locate);
+  const unresolved = lacking.map((one) => ({ path: one.path, fault: locate(one) }));
+  return new SourceDocument(file, document, lines, document.toJS(), substituted, unresolved);
 }
 
 /** Once the parser has lost the structure, it reports every further line of the file. */
@@ -110,46 +108,13 @@ function findRepeatedKeys(document: Document, lines: LineCounter): Repeated {
         const first = firsts.get(name) ?? offset;
         firsts.set(name, first);
         if (first === offset) continue;
-        const what = `is given twice; the first is in line ${lines.linePos(first).line}`;
+        const advice = name === '<<' ? '. To merge several, write "<<: [*one, *other]"' : '';
+        const what = `is given twice; the first is in line ${lines.linePos(first).line}${advice}`;
         repeated.set(offset, { field: fieldName([...pathOf([...ancestors, map]), name]), what });
       }
     },
   });
   return repeated;
-}
-
-/** The fields whose values begin at these offsets. */
-function nameFields(document: Document, offsets: ReadonlySet<number>): Map<number, string> {
-  const fields = new Map<number, string>();
-  visit(document, {
-    Scalar(key, node, ancestors) {
-      const offset = node.range?.[0] ?? -1;
-      if (key !== 'key' && offsets.has(offset))
-        fields.set(offset, fieldName(pathOf([...ancestors, node])));
-    },
-  });
-  return fields;
-}
-
-function aliasFaults(
-  file: string,
-  lines: LineCounter,
-  document: Document,
-  wrong: readonly AliasFault[],
-): Fault[] {
-  const left = new Map(wrong.map(({ alias, what }) => [alias, what]));
-  const faults: Fault[] = [];
-  visit(document, {
-    Alias(_key, alias, ancestors) {
-      const what = left.get(alias);
-      if (what === undefined) return undefined;
-      const field = fieldName(pathOf([...ancestors, alias]));
-      faults.push({ ...placeAt(file, lines, offsetOfNode(alias) ?? 0), field, what });
-      left.delete(alias);
-      return left.size === 0 ? visit.BREAK : undefined;
-    },
-  });
-  return faults;
 }
 
 /** Reports each known cause once, at its first line. */

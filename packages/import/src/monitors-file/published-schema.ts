@@ -1,13 +1,8 @@
 /** The JSON Schema of a monitors file, for editors and for programs that write such files. */
-import {
-  MonitorDefaults,
-  OwnerName,
-  RESOURCE_KINDS,
-  Slug,
-  StatusPage,
-} from '@trustmonitor/protocol';
+import { FiledDefaults, OwnerName, RESOURCE_KINDS, Slug, StatusPage } from '@trustmonitor/protocol';
 import { LogoPath } from './page-files.ts';
 import { RegionSet } from './region-sets.ts';
+import { EXTENSION_PREFIX } from './resolve-anchors.ts';
 import type { SchemaNode } from './schema-node.ts';
 import { API_VERSION } from './sections.ts';
 
@@ -28,11 +23,12 @@ export const publishedSchema = {
   type: 'object',
   additionalProperties: false,
   required: ['apiVersion'],
+  patternProperties: { [`^${EXTENSION_PREFIX}`]: {} },
   properties: {
     apiVersion: { const: API_VERSION },
     owner: { anyOf: [OwnerName, { type: 'null' }] },
     keepOwners: { anyOf: [{ type: 'boolean' }, { type: 'null' }] },
-    defaults: { anyOf: [MonitorDefaults, { type: 'null' }] },
+    defaults: { anyOf: [FiledDefaults as SchemaNode, { type: 'null' }] },
     regions: {
       anyOf: [
         {

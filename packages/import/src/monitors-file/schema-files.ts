@@ -1,7 +1,7 @@
 /** Inlines the files that `jsonSchema(order.json)` assertions refer to. */
 import { decodeText, parseJsonText, schemaFileOf } from '@trustmonitor/protocol';
 import { visit, type Document } from 'yaml';
-import type { FaultAtOffset } from './fault.ts';
+import { faultAtNode, type FaultAtOffset } from './fault.ts';
 import type { ReadFile } from './host.ts';
 
 /** Paths are relative to the folder of `file`. */
@@ -12,12 +12,12 @@ export function readSchemaFiles(
 ): FaultAtOffset[] {
   const faults: FaultAtOffset[] = [];
   visit(document, {
-    Scalar(key, node) {
+    Scalar(key, node, ancestors) {
       if (key === 'key' || typeof node.value !== 'string') return;
       const name = schemaFileOf(node.value);
       if (name === null) return;
       const read = readSchema(readFile(name, file), name);
-      if ('what' in read) faults.push({ offset: node.range?.[0] ?? 0, what: read.what });
+      if ('what' in read) faults.push(faultAtNode([...ancestors, node], read.what));
       else node.value = `jsonSchema(${read.schema})`;
     },
   });

@@ -1,12 +1,14 @@
 /** The top level of a monitors file, section by section. */
 import {
+  FiledDefaults,
   MAINTENANCE_KIND,
   maintenanceInputParser,
   MONITOR_KIND,
-  MonitorDefaults,
   monitorInputParser,
   OwnerName,
   parserOf,
+  pickApiDefaults,
+  pickBy,
   RESOURCE_KINDS,
   type FiledMonitor,
   type ResourceKind,
@@ -16,8 +18,10 @@ import type { Placed } from './duplicates.ts';
 import type { Fault } from './fault.ts';
 import { checkWindowsOf, monitorOf } from './filed-monitor.ts';
 import type { Checks } from './host.ts';
-import { copyDeeply } from '../values.ts';
+import { inheritDefaults, isInherited } from './inherit.ts';
+import { copyDeeply, isFields } from '../values.ts';
 import { at, type Path } from './pointer.ts';
+import { EXTENSION_PREFIX } from './resolve-anchors.ts';
 import { findViolations, type Violation } from './violations.ts';
 import { branchesOf, type SchemaNode } from './schema-node.ts';
 import { findUnknownKeys, unknown, type UnknownKey } from './unknown-keys.ts';
@@ -34,7 +38,7 @@ const SECTIONS = [
 ];
 
 const ownerParser = parserOf(OwnerName);
-const defaultsParser = parserOf(MonitorDefaults);
+const defaultsParser = parserOf(FiledDefaults);
 
 /** Returns false if the document is not a map. */
 export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean {
@@ -44,7 +48,7 @@ export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean 
     return false;
   }
   for (const key of Object.keys(value)) {
-    const what = checkKey(key);
+    const what = checkKey(key, source);
     if (what !== null) faults.push(source.keyFault([key], what));
   }
   const path = ['apiVersion'];
@@ -57,8 +61,10 @@ export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean 
   return true;
 }
 
-function checkKey(key: string): string | null {
+function checkKey(key: string, source: SourceDocument): string | null {
   if (SECTIONS.includes(key)) return null;
+  if (source.hasAnchor(key))
+    return `is not a known field; to hold anchors, rename it to "${EXTENSION_PREFIX}${key}"`;
   return key === 'notifications'
     ? 'is not a known field; rename it to "channels"'
     : unknown(key, SECTIONS);
@@ -75,19 +81,24 @@ export function readKeepOwners(source: SourceDocument, faults: Fault[]): boolean
   return value === true;
 }
 
+/** Without the fields that are named in `leftOut`. */
 export function readDefaults(
   source: SourceDocument,
   faults: Fault[],
   checks: Checks,
-): MonitorDefaults | null {
-  return readValue(source, 'defaults', MonitorDefaults, faults, (value) => {
-    const defaults = defaultsParser.parse(value);
+  leftOut: ReadonlySet<string> = new Set(),
+): FiledDefaults | null {
+  const narrow = <T>(value: T) =>
+    isFields(value) ? pickBy(value, (_value, name) => !leftOut.has(name)) : value;
+  const written = readValue(source, 'defaults', FiledDefaults, faults, (value) => {
+    const defaults = defaultsParser.parse(narrow(value));
     // Validate a dummy monitor to catch errors that the schema cannot. Its interval is long, so that
     // a default timeout is compared only with the intervals of real monitors.
     const interval = defaults.interval ?? '1d';
-    checks.monitor({ name: 'x', url: 'http://x.invalid/', interval }, defaults);
+    checkMonitor({ name: 'x', url: 'http://x.invalid/', interval }, defaults, checks);
     return defaults;
   });
+  return narrow(written);
 }
 
 /** The section's value as written; null if it is missing or invalid. */
@@ -104,22 +115,23 @@ function readValue<T>(
     : null;
 }
 
-/** The section's items as written, including invalid ones. A single resource is a list of one. */
+/** The section's items, including invalid ones, and monitors with the defaults. A single resource is a list of one. */
 export function readSection(
   kind: ResourceKind,
   source: SourceDocument,
-  defaults: MonitorDefaults,
+  defaults: FiledDefaults,
   faults: Fault[],
   checks: Checks,
+  skipped?: ReadonlySet<unknown>,
 ): Placed<unknown>[] {
-  const items = readItems(kind, source, faults);
+  const items = readItems(kind, source, faults).filter(({ item }) => skipped?.has(item) !== true);
   if (items.length === 0) return items;
   const check = checkOf(kind, defaults, checks);
   const inherited = kind === MONITOR_KIND ? defaults : {};
   for (const { path, item } of items) {
     checkValue(source, path, schemaFor(item, kind.input), faults, check, inherited);
   }
-  return items;
+  return items.map((one) => ({ ...one, item: inheritDefaults(one.item, inherited) }));
 }
 
 function readItems(
@@ -151,19 +163,20 @@ type Checked = Pick<ResourceKind, 'input' | 'validate'>;
 /** Monitors and schedules are validated by packages that the descriptions cannot import. */
 function checkOf(
   kind: Checked,
-  defaults: MonitorDefaults,
+  defaults: FiledDefaults,
   checks: Checks,
 ): (item: unknown) => unknown {
-  if (kind === MONITOR_KIND) return (item) => checkMonitor(item as FiledMonitor, defaults, checks);
+  if (kind === MONITOR_KIND) return (item) => checkMonitor(item, defaults, checks);
   if (kind === MAINTENANCE_KIND) return (item) => checks.window(maintenanceInputParser.parse(item));
   if (kind.validate !== undefined) return (item) => kind.validate?.(item);
   const parser = parserOf(kind.input);
   return (item) => parser.parse(item);
 }
 
-function checkMonitor(written: FiledMonitor, defaults: MonitorDefaults, checks: Checks): void {
-  checks.monitor(monitorInputParser.parse(monitorOf(written)), defaults);
-  checkWindowsOf(written, checks);
+function checkMonitor(written: unknown, defaults: FiledDefaults, checks: Checks): void {
+  const monitor = inheritDefaults(written, defaults) as FiledMonitor;
+  checks.monitor(monitorInputParser.parse(monitorOf(monitor)), pickApiDefaults(defaults));
+  checkWindowsOf(monitor, checks);
 }
 
 /** Reports unknown keys and the errors of `check` with their positions. Returns true if valid. */
@@ -173,15 +186,13 @@ export function checkValue(
   schema: object,
   faults: Fault[],
   check: (value: unknown) => void,
-  defaults: MonitorDefaults = {},
+  defaults: FiledDefaults = {},
 ): boolean {
   const value = at(source.value, path);
   const { unknownKeys, violations } = inspect(value, schema, check);
   for (const key of unknownKeys) faults.push(source.keyFault([...path, ...key.path], key.what));
   for (const { path: inside, what } of violations) {
-    const [key = ''] = inside;
-    const isInherited = at(value, [key]) === undefined && key in defaults;
-    const origin = isInherited ? ' (it comes from defaults)' : '';
+    const origin = isInherited(inside, value, defaults) ? ' (it comes from defaults)' : '';
     faults.push(source.fault([...path, ...inside], what + origin));
   }
   return unknownKeys.length + violations.length === 0;

@@ -1,6 +1,7 @@
 /** Maps the API's validation errors back to source lines. */
 import { MONITOR_KIND, RESOURCE_KINDS, type TrustMonitorError } from '@trustmonitor/protocol';
 import { inOrder, type Fault } from './fault.ts';
+import { isInherited } from './inherit.ts';
 import type { BodyOrigin, LoadedMonitors } from './load.ts';
 import { at, parsePointer } from './pointer.ts';
 
@@ -23,15 +24,11 @@ function faultAt(pointer: string, what: string, origin: BodyOrigin): Fault | nul
   const [index, ...inside] = kind.isSingle ? ['0', ...rest] : rest;
   const placed = origin.sections.get(kind)?.[Number(index)];
   if (placed === undefined) return null;
-  const [field = ''] = inside;
-  const isInherited =
-    kind === MONITOR_KIND && at(placed.item, [field]) === undefined && isDefault(origin, field);
-  if (isInherited && origin.defaults !== null) {
-    return origin.defaults.fault(['defaults', ...inside], what);
+  const { defaults } = origin;
+  const written = at(placed.source.value, placed.path);
+  if (kind === MONITOR_KIND && defaults !== null) {
+    if (isInherited(inside, written, at(defaults.value, ['defaults'])))
+      return defaults.fault(['defaults', ...inside], what);
   }
   return placed.source.fault([...placed.path, ...inside], what);
-}
-
-function isDefault({ defaults }: BodyOrigin, key: string): boolean {
-  return defaults !== null && at(defaults.value, ['defaults', key]) !== undefined;
 }

@@ -1,5 +1,5 @@
 /** Reports unknown keys, each with the known key that was probably meant. */
-import { DEFAULT_CHECK_TYPE, nearest } from '@trustmonitor/protocol';
+import { DEFAULT_CHECK_TYPE, FiledDefaults, isIdentifying, nearest } from '@trustmonitor/protocol';
 import type { Path } from './pointer.ts';
 import { knownKeys, memberOf, type SchemaNode } from './schema-node.ts';
 
@@ -7,6 +7,9 @@ export interface UnknownKey {
   readonly path: Path;
   readonly what: string;
 }
+
+const IDENTIFIES =
+  'cannot be a default; write it in each monitor, or share it with a merge key ("<<: *shared")';
 
 /** Searches at any depth. */
 export function findUnknownKeys(value: unknown, schema: SchemaNode, path: Path): UnknownKey[] {
@@ -18,6 +21,8 @@ export function findUnknownKeys(value: unknown, schema: SchemaNode, path: Path):
   return Object.entries(value).flatMap(([key, member]) => {
     const here = [...path, key];
     if (known !== null && !known.includes(key)) {
+      if (path.length === 0 && schema === FiledDefaults && isIdentifying(key))
+        return [{ path: here, what: IDENTIFIES }];
       const blocks = known.filter((name) => isKeyOf(memberOf(schema, name), key));
       return [{ path: here, what: misplaced(blocks, value) ?? unknown(key, known) }];
     }
@@ -45,7 +50,6 @@ const quoted = (name: string): string => `"${name}"`;
 
 /** The message for an unknown key. */
 export function unknown(key: string, known: readonly string[]): string {
-  if (key === '<<') return 'merge keys are not read; put what monitors share under "defaults"';
   // YAML reads `- body contains "a: b"` as a key and its value.
   if (/^\S*\s.*["']/s.test(key)) return 'is cut at its colon; put the whole line in single quotes';
   const meant = nearest(key, known);

@@ -34,7 +34,7 @@ export interface MonitorField {
   readonly role: 'probe' | 'decide' | 'schedule' | 'describe';
   /** In its written form. */
   readonly default?: unknown;
-  /** Whether `defaults:` may set it. */
+  /** Whether the API's `defaults` takes it. A file's takes others too: see `filed-defaults.ts`. */
   readonly inherited?: true;
   /** `listed`: for the types that list it under `uses`. `probed`: for those that agents probe. */
   readonly only?: 'listed' | 'probed';

@@ -6,13 +6,13 @@ import {
   SOURCE_URGENCIES,
   SourceResource,
   SourceTest,
-  TrustMonitorError,
   type Source,
   pickBy,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { connectApi } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
+import { readLabels } from '../../platform/input/labels.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Column } from '@trustmonitor/cli-base/output/table';
 import { instant } from '@trustmonitor/cli-base/output/words';
@@ -40,7 +40,7 @@ export function command(context: Context): Command {
       urgency,
       expectWithin,
       resolveAfter,
-      ...(label.length > 0 && { labels: Object.fromEntries(label.map(readLabel)) }),
+      ...(label.length > 0 && { labels: readLabels(label) }),
     }),
     complete: withoutEmpty,
     existsCode: 'input.invalid',
@@ -100,14 +100,6 @@ function withoutEmpty({ labels = {}, ...rest }: Fields): Fields {
   const isSet = (value: unknown): boolean => value !== '';
   const kept = pickBy(labels as Fields, isSet);
   return { ...pickBy(rest, isSet), ...(Object.keys(kept).length > 0 && { labels: kept }) };
-}
-
-function readLabel(text: string): [string, string] {
-  const at = text.indexOf('=');
-  if (at > 0) return [text.slice(0, at), text.slice(at + 1)];
-  throw new TrustMonitorError('input.invalid', `--label ${text} is not name=value`, {
-    hint: 'Write it like --label team=payments.',
-  });
 }
 
 function print(

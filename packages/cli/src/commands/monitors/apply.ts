@@ -3,7 +3,14 @@ import { DEFAULT_OWNER, TrustMonitorError, type PlanInput } from '@trustmonitor/
 import { Command } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
 import type { Context } from '@trustmonitor/cli-base/context';
-import { ownerName, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import {
+  ownerName,
+  pathsArgument,
+  withApiData,
+  withEnvFile,
+  type ApiDataOptions,
+  type EnvFileOption,
+} from '../../platform/input/options.ts';
 import {
   type LoadedMonitors,
   summarise,
@@ -37,7 +44,7 @@ Pruning deletes only what belongs to this owner. What was created through the AP
 others, is left alone.
 `;
 
-interface PlanOptions extends ApiDataOptions {
+interface PlanOptions extends ApiDataOptions, EnvFileOption {
   readonly owner?: string;
   readonly prune?: boolean;
   readonly pruneChannels?: boolean;
@@ -47,16 +54,16 @@ interface PlanOptions extends ApiDataOptions {
 /** `plan` and `apply` differ only in the request and the summary. */
 export function command(context: Context, name: string): Command {
   const method = name === 'apply' ? 'apply' : 'plan';
-  return withApiData(new Command(method))
-    .argument('<path>', 'file, folder of *.yaml files, or - for stdin')
+  return withEnvFile(withApiData(new Command(method)))
+    .argument(...pathsArgument)
     .option('--owner <name>', 'owner of the monitors (`owner` in the file)', ownerName)
     .option('--prune', 'delete what this owner applied and the file omits, except channels')
     .option('--prune-channels', "delete this owner's channels that the file omits")
     .option('--take-over', 'also write what another owner has applied')
     .addHelpText('after', method === 'apply' ? APPLY_HELP : PLAN_HELP)
-    .action(async (path: string, options: PlanOptions) => {
+    .action(async (paths: string[], options: PlanOptions) => {
       const { terminal, settings } = context;
-      const loaded = await loadOrReport(path, context);
+      const loaded = await loadOrReport(paths, context, { envFile: options.envFile });
       const plan = planOf(loaded, options);
       const api = await connectToChange(options, context);
       const result = await sendOrReport(api, method, plan, loaded, context);

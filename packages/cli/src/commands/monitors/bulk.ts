@@ -16,7 +16,7 @@ import {
   type FilterOptions,
 } from '../../platform/input/monitor-filter.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { readSelector } from '../../platform/input/selector.ts';
+import { hasSelector, selectorOf } from '../../platform/input/selector.ts';
 import { plural } from '@trustmonitor/cli-base/output/words';
 
 const ACTIONS = {
@@ -75,14 +75,14 @@ function requireOneChoice(
   named: readonly string[],
   options: Options & FilterOptions,
 ): void {
-  const [selector, hasState] = [readSelector(options), options.state.length > 0];
-  const ways = [named.length > 0, selector !== undefined || hasState, options.all === true];
+  const [isSelecting, hasState] = [hasSelector(options), options.state.length > 0];
+  const ways = [named.length > 0, isSelecting || hasState, options.all === true];
   const count = ways.filter(Boolean).length;
   const hint = `name monitors, or select them with --monitor, --group, --label or --state, or ${action} every one with --all`;
   const refuse = (message: string) => new TrustMonitorError('input.invalid', message, { hint });
   if (count === 0) throw refuse(`no monitor to ${action} is named`);
   if (count > 1) throw refuse('names, selectors and --all cannot be combined');
-  if (selector !== undefined && !hasState && isEverything(selector))
+  if (isSelecting && !hasState && options.label.length === 0 && isEverything(selectorOf(options)))
     throw refuse('this selects every monitor, which needs --all');
 }
 

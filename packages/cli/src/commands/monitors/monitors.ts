@@ -31,7 +31,7 @@ import {
   withFilter,
   type FilterOptions,
 } from '../../platform/input/monitor-filter.ts';
-import { selectorOf } from '../../platform/input/selector.ts';
+import { readLabels } from '../../platform/input/labels.ts';
 import { deleteCommand, switchCommand } from './bulk.ts';
 import { checkNowCommand } from './check-now.ts';
 import { targetFrom } from './check/target.ts';
@@ -82,7 +82,7 @@ const VIEW: View<MonitorResource, Flags> = {
       .option('--region <region>', 'a region to check from; repeatable', collect)
       .option('--assert <assertion>', `such as 'body contains "Cart"'; repeatable`, collect),
   readFlags({ id, name, interval, group, label = [], region: regions, assert: assertions }) {
-    const { labels } = selectorOf({ monitor: [], group: [], label });
+    const labels = label.length === 0 ? undefined : readLabels(label);
     return { id, name, interval, group, labels, regions, assertions };
   },
   narrowing: {

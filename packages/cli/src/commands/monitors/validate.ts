@@ -1,9 +1,15 @@
-/** `trustmonitor validate PATH` */
+/** `trustmonitor validate PATH...` */
 import { allowAnyStatus, betterAsWarnings, completeMonitor } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { EXIT } from '@trustmonitor/cli-base/exit';
-import { jsonOption, type JsonOption } from '../../platform/input/options.ts';
+import {
+  jsonOption,
+  pathsArgument,
+  withEnvFile,
+  type EnvFileOption,
+  type JsonOption,
+} from '../../platform/input/options.ts';
 import type { LoadedMonitors } from '@trustmonitor/import/monitors-file';
 import { listHints } from '../../platform/monitors-file/hints.ts';
 import { loadMonitors } from '@trustmonitor/cli-base/monitors-file/load';
@@ -22,13 +28,16 @@ a value such as { secret: "\${API_TOKEN}" } is checked without its variable, as 
 `;
 
 export function command(context: Context): Command {
-  return new Command('validate')
-    .argument('<path>', 'file, folder of *.yaml files, or - for stdin')
+  return withEnvFile(new Command('validate'))
+    .argument(...pathsArgument)
     .option(...jsonOption)
     .addHelpText('after', HELP)
-    .action(async (path: string, options: JsonOption) => {
+    .action(async (paths: string[], options: JsonOption & EnvFileOption) => {
       const { terminal, settings } = context;
-      const result = await loadMonitors(path, settings.environment, { allowUnset: true });
+      const result = await loadMonitors(paths, settings.environment, {
+        allowUnset: true,
+        envFile: options.envFile,
+      });
       const faults = result.ok ? [] : result.faults;
       const unsetSecrets = result.ok ? result.loaded.unsetSecrets : [];
       const revealed = result.ok ? findRevealed(result.loaded) : [];
@@ -41,7 +50,7 @@ export function command(context: Context): Command {
           ...(revealed.length > 0 && { revealed }),
           ...(hints.length > 0 && { hints }),
         });
-      else if (result.ok) printValid(path, result.loaded, context);
+      else if (result.ok) printValid(paths, result.loaded, context);
       else reportFaults(faults, terminal);
       if (options.json !== true)
         for (const line of [...revealed.map(describe), ...hints]) terminal.say(line);
@@ -77,12 +86,13 @@ function describe({ name, kind, monitors: [first = '', ...others] }: Revealed): 
 }
 
 function printValid(
-  path: string,
+  paths: readonly string[],
   { body, unsetSecrets }: LoadedMonitors,
   { terminal }: Context,
 ): void {
   const found = [plural(body.monitors.length, 'monitor'), plural(body.channels.length, 'channel')];
-  terminal.say(`${nameFile(path)} is valid: ${found.join(', ')}.`);
+  const subject = `${paths.map(nameFile).join(', ')} ${paths.length === 1 ? 'is' : 'are'}`;
+  terminal.say(`${subject} valid: ${found.join(', ')}.`);
   if (unsetSecrets.length === 0) return;
   terminal.say(`To plan or apply it, set (or NAME_FILE): ${unsetSecrets.join(', ')}.`);
 }

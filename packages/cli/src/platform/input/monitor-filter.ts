@@ -1,7 +1,7 @@
 /** The flags that choose among the present monitors: a selector, and states. */
-import { isSelected, Verdict, type MonitorResource } from '@trustmonitor/protocol';
+import { Verdict, type MonitorResource } from '@trustmonitor/protocol';
 import { InvalidArgumentError, type Command } from 'commander';
-import { selectorOf, withSelector, type SelectorOptions } from './selector.ts';
+import { buildMatcher, withMatcher, type SelectorOptions } from './selector.ts';
 
 const STATES = [...Verdict.enum, 'pending', 'paused', 'maintenance'] as const;
 export type MonitorState = (typeof STATES)[number];
@@ -15,7 +15,7 @@ export const stateOf = ({ enabled, shown }: MonitorResource): MonitorState =>
 
 export function withFilter(command: Command): Command {
   const help = `${STATES.join(', ')}; can be repeated`;
-  return withSelector(command).option('--state <state>', help, collectStates, []);
+  return withMatcher(command).option('--state <state>', help, collectStates, []);
 }
 
 function collectStates(text: string, before: readonly MonitorState[]): MonitorState[] {
@@ -32,9 +32,9 @@ export function filterMonitors(
   all: readonly MonitorResource[],
   options: FilterOptions,
 ): MonitorResource[] {
-  const [selector, { state }] = [selectorOf(options), options];
+  const [matches, { state }] = [buildMatcher(options), options];
   // Checks go on during maintenance, so such a monitor also has its verdict as a state.
   const isInState = (one: MonitorResource): boolean =>
     state.includes(stateOf(one)) || (one.planned === true && state.includes('maintenance'));
-  return all.filter((one) => isSelected(one, selector) && (state.length === 0 || isInState(one)));
+  return all.filter((one) => matches(one) && (state.length === 0 || isInState(one)));
 }

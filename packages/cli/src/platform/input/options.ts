@@ -38,6 +38,22 @@ export const collect = (text: string, before: readonly string[] = []): string[] 
   text,
 ];
 
+export interface EnvFileOption {
+  readonly envFile?: readonly string[];
+}
+
+export const withEnvFile = (command: Command): Command =>
+  command.option(
+    '--env-file <file>',
+    'values for variables, as NAME=value; can be repeated',
+    collect,
+  );
+
+export const pathsArgument = [
+  '<paths...>',
+  'files, folders of *.yaml files, or - for stdin',
+] as const;
+
 /** A copy of the protocol's pattern, so that `--help` need not load that package. */
 const OWNER_NAME = /^[a-z0-9](?:[a-z0-9._/-]{0,98}[a-z0-9])?$/;
 

@@ -1,5 +1,11 @@
 /** The filters and sort orders that all lists of monitors share. */
-import { CHECK_KINDS, OwnerName, Verdict, writtenText } from '@trustmonitor/protocol';
+import {
+  CHECK_KINDS,
+  OwnerName,
+  TrustMonitorError,
+  Verdict,
+  writtenText,
+} from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import {
   SORT_KEYS,
@@ -65,10 +71,20 @@ export function filterOf(query: Selected, among: MonitorFilter['among']): Monito
 export function labelsOf(labels: readonly string[] = []): Record<string, string> {
   const pairs = labels.map((label): [string, string] => {
     const at = label.indexOf('=');
+    if (label[at - 1] === '!') throw refuseLabel(`label=${label}: != is not supported here`);
     return [label.slice(0, at), label.slice(at + 1)];
   });
-  return Object.fromEntries(pairs);
+  const required = Object.fromEntries(pairs);
+  const repeated = pairs.find(([name, value]) => required[name] !== value);
+  if (repeated === undefined) return required;
+  throw refuseLabel(`no monitor has two values of the label ${repeated[0]}`);
 }
+
+const refuseLabel = (message: string) =>
+  new TrustMonitorError('input.invalid', message, {
+    where: '/label',
+    hint: 'Each label=key=value must hold. Send one request for each value that you want.',
+  });
 
 /** A cursor is the id when sorting by id, and `[key, id]` otherwise. */
 const PLACE = /^(?:[a-z0-9-]{1,63}|\[.{1,500}\])$/s;

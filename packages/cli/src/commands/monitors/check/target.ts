@@ -91,7 +91,7 @@ export async function checksFrom(
   { id, takesAll }: { readonly id: string | undefined; readonly takesAll: boolean },
   context: Context,
 ): Promise<ListedCheck[]> {
-  const { monitors, defaults } = (await loadOrReport(path, context, { onlyMonitors: true })).body;
+  const { monitors, defaults } = (await loadOrReport(path, context, { select: () => true })).body;
   const named = monitors.map((monitor) => ({
     id: monitorIdOf(monitor),
     name: monitor.name,
