@@ -1034,6 +1034,19 @@ CREATE INDEX checkpoint_cosigned ON checkpoint USING btree (size) WHERE cosigned
 CREATE INDEX checkpoint_may_go ON checkpoint USING btree (created_at) WHERE may_go;
 CREATE INDEX checkpoint_refused ON checkpoint USING btree (size) WHERE refused IS NOT NULL;
 
+CREATE TABLE client (
+  id text NOT NULL,
+  name text NOT NULL,
+  selector jsonb,
+  owner text,
+  is_declared boolean NOT NULL,
+  created_at timestamp with time zone NOT NULL DEFAULT now(),
+  removed_at timestamp with time zone,
+  CONSTRAINT client_pkey PRIMARY KEY (id)
+);
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON client FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON client FOR EACH STATEMENT EXECUTE FUNCTION count_change();
+
 CREATE TABLE clock_anchor (
   coordinator text NOT NULL,
   number bigserial NOT NULL,
@@ -1169,6 +1182,7 @@ CREATE TABLE ended_sla (
   key text NOT NULL,
   spec jsonb NOT NULL,
   ended_at timestamp with time zone NOT NULL,
+  tenures text[],
   CONSTRAINT ended_sla_pkey PRIMARY KEY (key)
 );
 
@@ -1501,6 +1515,8 @@ CREATE TABLE limited_channel (
   receiver text NOT NULL,
   owner text,
   updated_at timestamp with time zone NOT NULL DEFAULT now(),
+  client text,
+  is_assigned boolean,
   CONSTRAINT limited_channel_pkey PRIMARY KEY (id)
 );
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON limited_channel FOR EACH ROW EXECUTE FUNCTION count_change();
@@ -1722,9 +1738,11 @@ CREATE TABLE monitor (
   owner text,
   salt uuid NOT NULL DEFAULT gen_random_uuid(),
   teams text[],
+  client text,
   CONSTRAINT monitor_pkey PRIMARY KEY (id),
   CONSTRAINT monitor_revision_check CHECK (revision > 0)
 );
+CREATE INDEX monitor_by_client ON monitor USING btree (client) WHERE client IS NOT NULL;
 CREATE INDEX monitor_by_owner ON monitor USING btree (owner, id) WHERE owner IS NOT NULL AND deleted_at IS NULL;
 CREATE INDEX monitor_by_shard ON monitor USING btree (shard) WHERE deleted_at IS NULL;
 CREATE INDEX monitor_by_update ON monitor USING btree (updated_at);
@@ -2456,6 +2474,8 @@ CREATE TABLE sla (
   spec jsonb,
   owner text,
   claim jsonb,
+  client text,
+  is_assigned boolean,
   CONSTRAINT sla_pkey PRIMARY KEY (monitor),
   CONSTRAINT sla_id_key UNIQUE (id)
 );
@@ -2553,6 +2573,8 @@ CREATE TABLE status_page (
   password_digest text,
   owner text,
   claim jsonb,
+  client text,
+  is_assigned boolean,
   CONSTRAINT status_page_pkey PRIMARY KEY (id)
 );
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON status_page FOR EACH ROW EXECUTE FUNCTION count_change();
@@ -2630,9 +2652,13 @@ CREATE TABLE tenure (
   clients text[] NOT NULL DEFAULT '{}'::text[],
   dropped text[] NOT NULL DEFAULT '{}'::text[],
   teams text[],
+  client text,
+  is_assigned boolean,
   CONSTRAINT tenure_pkey PRIMARY KEY (monitor, revision)
 );
+CREATE INDEX tenure_by_client ON tenure USING btree (client) WHERE client IS NOT NULL;
 CREATE INDEX tenure_by_group ON tenure USING btree (group_id, ended_at);
+CREATE INDEX tenure_unassigned ON tenure USING btree (monitor) WHERE is_assigned IS NULL;
 
 CREATE TABLE timeline (
   at_ms bigint NOT NULL,
@@ -2933,10 +2959,12 @@ ALTER TABLE incident_group_member ADD CONSTRAINT incident_group_member_incident_
 ALTER TABLE incident ADD CONSTRAINT incident_monitor_fkey FOREIGN KEY (monitor) REFERENCES monitor(id);
 ALTER TABLE incident_note ADD CONSTRAINT incident_note_declared_fkey FOREIGN KEY (declared) REFERENCES declared_incident(id) ON DELETE CASCADE;
 ALTER TABLE incident_note ADD CONSTRAINT incident_note_incident_fkey FOREIGN KEY (incident) REFERENCES incident(id);
+ALTER TABLE limited_channel ADD CONSTRAINT limited_channel_client_fkey FOREIGN KEY (client) REFERENCES client(id) ON UPDATE CASCADE;
 ALTER TABLE log_entry ADD CONSTRAINT log_entry_kind_check CHECK (kind = ANY (ARRAY['batch'::text, 'record'::text, 'keyring'::text, 'report'::text, 'maintenance'::text, 'decision'::text, 'rule'::text, 'marker'::text])) NOT VALID;
 ALTER TABLE mail_refusal ADD CONSTRAINT mail_refusal_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE maintenance_occurrence ADD CONSTRAINT maintenance_occurrence_window_id_fkey FOREIGN KEY (window_id) REFERENCES maintenance_window(id);
 ALTER TABLE maintenance_part ADD CONSTRAINT maintenance_part_occurrence_fkey FOREIGN KEY (occurrence) REFERENCES maintenance_occurrence(id);
+ALTER TABLE monitor ADD CONSTRAINT monitor_client_fkey FOREIGN KEY (client) REFERENCES client(id) ON UPDATE CASCADE;
 ALTER TABLE monitor_form ADD CONSTRAINT monitor_form_monitor_fkey FOREIGN KEY (monitor) REFERENCES monitor(id);
 ALTER TABLE monitor_revision ADD CONSTRAINT monitor_revision_monitor_fkey FOREIGN KEY (monitor) REFERENCES monitor(id);
 ALTER TABLE monitor_state ADD CONSTRAINT monitor_state_monitor_fkey FOREIGN KEY (monitor) REFERENCES monitor(id);
@@ -2956,12 +2984,15 @@ ALTER TABLE role_grant ADD CONSTRAINT role_grant_token_id_fkey FOREIGN KEY (toke
 ALTER TABLE rotation_override ADD CONSTRAINT rotation_override_rotation_fkey FOREIGN KEY (rotation) REFERENCES rotation(id) ON DELETE CASCADE;
 ALTER TABLE session ADD CONSTRAINT session_token_id_fkey FOREIGN KEY (token_id) REFERENCES token(id) ON DELETE CASCADE;
 ALTER TABLE sign_in_code ADD CONSTRAINT sign_in_code_token_id_fkey FOREIGN KEY (token_id) REFERENCES token(id) ON DELETE CASCADE;
+ALTER TABLE sla ADD CONSTRAINT sla_client_fkey FOREIGN KEY (client) REFERENCES client(id) ON UPDATE CASCADE;
 ALTER TABLE sla_day ADD CONSTRAINT sla_day_monitor_fkey FOREIGN KEY (monitor) REFERENCES sla(monitor) ON DELETE CASCADE;
 ALTER TABLE sla_delivery ADD CONSTRAINT sla_delivery_monitor_fkey FOREIGN KEY (monitor) REFERENCES sla(monitor) ON DELETE CASCADE;
+ALTER TABLE status_page ADD CONSTRAINT status_page_client_fkey FOREIGN KEY (client) REFERENCES client(id) ON UPDATE CASCADE;
 ALTER TABLE status_page_mailing ADD CONSTRAINT status_page_mailing_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE status_page_opt_out ADD CONSTRAINT status_page_opt_out_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE status_page_subscriber ADD CONSTRAINT status_page_subscriber_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE subscription_request ADD CONSTRAINT subscription_request_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
+ALTER TABLE tenure ADD CONSTRAINT tenure_client_fkey FOREIGN KEY (client) REFERENCES client(id) ON UPDATE CASCADE;
 ALTER TABLE token ADD CONSTRAINT token_for_team_fkey FOREIGN KEY (for_team) REFERENCES team(id) ON DELETE SET NULL;
 ALTER TABLE token ADD CONSTRAINT token_made_by_fkey FOREIGN KEY (made_by) REFERENCES account(id);
 ALTER TABLE warning_monitor ADD CONSTRAINT warning_monitor_warning_fkey FOREIGN KEY (warning) REFERENCES warning(id) ON DELETE CASCADE;

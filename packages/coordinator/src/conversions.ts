@@ -13,6 +13,7 @@ import { convertTimelines } from './history/timeline/convert.ts';
 import { convertListedUnobserved } from './history/timeline/listed-unobserved.ts';
 import { turnOnJudgements } from './manage/monitors/always-on.ts';
 import { closePausedIncidents } from './manage/monitors/paused-incidents.ts';
+import { assignEarlierWrites } from './platform/clients/index.ts';
 import { adoptEarlierWrites } from './platform/store/tenures/index.ts';
 import { convertOnce } from './platform/store/upgrade.ts';
 import { claimUnclaimed } from './platform/teams/review.ts';
@@ -31,6 +32,7 @@ export async function convertStoredData(deps: Common): Promise<void> {
     addresses: () => sealStoredAddresses(database, deps.secretBox),
     judgements: () => turnOnJudgements(deps),
   });
-  // At every start, because the previous release lists more for as long as it runs beside this one.
+  // At every start, because the previous release writes more for as long as it runs beside this one.
   await convertListedUnobserved(deps);
+  await assignEarlierWrites(database);
 }

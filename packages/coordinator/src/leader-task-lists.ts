@@ -3,6 +3,8 @@ import type { AgentRoster } from './core/agents/roster.ts';
 import type { CoordinatorConfig } from './config.ts';
 import type { LeaderTask } from './platform/leases/leader-tasks.ts';
 import type { MailQueue } from './recipients/channels/mail/queue.ts';
+import { assignEarlierWrites } from './platform/clients/index.ts';
+import { backgroundJob } from './platform/runtime/background-job.ts';
 import { DigestSender } from './publishing/digest/sender.ts';
 import { PageUpdates } from './publishing/status-pages/subscribers/page-updates.ts';
 import { ChannelsFile } from './notifying/self-monitoring/notices/channels-file.ts';
@@ -29,6 +31,12 @@ import { PartitionManager } from './history/retention/partition-manager.ts';
 import { TimelineSummer } from './history/timeline/totals.ts';
 import type { Common } from './common.ts';
 import { EvidenceChecker } from './publishing/reports/evidence-checker.ts';
+
+const ASSIGNING = {
+  name: 'assign-clients',
+  failure: 'cannot work out the clients of what the previous release wrote; retrying',
+  everyMs: 10_000,
+};
 
 interface HistoryDeps {
   readonly roster: AgentRoster;
@@ -65,6 +73,7 @@ export function historyTasks(
       settled,
       log,
     }),
+    backgroundJob(log, ASSIGNING, () => assignEarlierWrites(database)),
     new MaintenancePlanner({ database, keyRings, reportKey, network, isLogged, clock, log }),
   ];
 }

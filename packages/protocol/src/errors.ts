@@ -44,6 +44,7 @@ export const ERROR_CATALOGUE = {
   'auth.code_required': { title: 'A code from the authenticator app is required', http: 401 },
   'auth.stale': { title: 'A recent sign-in is required', http: 403 },
   'user.exists': { title: 'The person has access already', http: 409 },
+  'client.in_use': { title: 'The client still has something', http: 409 },
   'team.in_use': { title: 'The team has members', http: 409 },
   'team.unmovable': { title: 'It cannot move to those teams', http: 409 },
   'oidc.unavailable': { title: 'The identity provider is unavailable', http: 503 },

@@ -38,12 +38,7 @@ export { MAX_ON_CALL_WINDOWS, OnCallWindow } from './resources/hours.ts';
 export * from './resources/maintenance.ts';
 export * from './api/maintenance-words.ts';
 export * from './monitors/complete-monitor.ts';
-export {
-  FIELD_ROWS,
-  MONITOR_FIELDS,
-  usesField,
-  type MonitorField,
-} from './monitors/fields-and-defaults.ts';
+export { FIELD_ROWS, MONITOR_FIELDS, usesField } from './monitors/fields-and-defaults.ts';
 export {
   MonitorDefaults,
   MonitorInput,

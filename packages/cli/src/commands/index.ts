@@ -70,7 +70,11 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       () => import('./alerts/maintenance.ts'),
     ],
     ['status-pages', 'manage public status pages', () => import('./status-pages/status-pages.ts')],
-    ['clients', 'remove a client with all that it gets', () => import('./monitors/clients.ts')],
+    [
+      'clients',
+      'manage clients, or remove one with all that it has',
+      () => import('./monitors/clients.ts'),
+    ],
     ['mcp', 'serve the Model Context Protocol to an assistant', () => import('./mcp/mcp.ts')],
   ],
   'Alert:': [

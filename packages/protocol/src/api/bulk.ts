@@ -39,6 +39,12 @@ export const BulkInput = Strict({
   ),
   /** For `move`: null takes the monitors out of their groups. */
   group: Type.Optional(Nullable(writtenText(Type.String({ minLength: 1, maxLength: 200 })))),
+  client: Type.Optional(
+    Type.With(Nullable(Slug), {
+      description:
+        "For `move`: their new client, or null for none. Without `group`, they join that client's group, if it has one.",
+    }),
+  ),
   renameGroup: Type.Optional(
     Type.Boolean({
       description:

@@ -1,10 +1,13 @@
-/** Removing a client: the group's own status page, channel, SLA and shared links end together. */
+/** Removing a client: its status page, channel, SLA and shared links end together. */
 import Type, { type Static } from 'typebox';
-import { Nullable, Strict, Timestamp } from '../schema.ts';
+import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { ReportEmail } from './sla.ts';
 
 export const ClientRemovalInput = Strict({
-  group: Type.String({ minLength: 1, maxLength: 200 }),
+  client: Type.Optional(Slug),
+  group: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 200, description: 'Instead of `client`: its group.' }),
+  ),
   deleteMonitors: Type.Optional(
     Type.Boolean({
       description: 'Also delete its monitors. By default they stay, without a group.',
@@ -30,6 +33,8 @@ export type ClientPart = Static<typeof ClientPart>;
 
 export const ClientRemoval = Strict({
   dryRun: Type.Boolean(),
+  /** For its last reports. Null for a group that has no client. */
+  client: Nullable(Slug),
   removed: Type.Array(ClientPart),
   kept: Type.Array(ClientPart),
   /** The months that were not reported yet, oldest first. The last ends with the removal, and can be signed four seconds later. */

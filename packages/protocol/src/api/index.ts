@@ -10,6 +10,7 @@ export * from './changes.ts';
 export * from './channels.ts';
 export * from './checks.ts';
 export * from './client-removal.ts';
+export * from './clients.ts';
 export * from './deployments.ts';
 export * from './domains.ts';
 export * from './key-exchanges.ts';

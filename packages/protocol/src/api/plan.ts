@@ -8,6 +8,7 @@ import { SloInput } from '../resources/slo.ts';
 import { PublicPlace, StatusPage } from '../resources/status-page.ts';
 import { Count, Nullable, Slug, Strict } from '../schema.ts';
 import { InMaintenanceResource } from './maintenance.ts';
+import { ClientInput } from './clients.ts';
 import { OwnerName } from './owner.ts';
 import { Problem } from './problem.ts';
 import { FiledPersonalChannel, Rotation } from './on-call.ts';
@@ -38,6 +39,9 @@ export const PlanInput = Strict({
     }),
   ),
   defaults: Type.Optional(MonitorDefaults),
+  clients: Type.Optional(
+    Type.Array(ClientInput, { description: 'Clients. Omit to leave them unchanged.' }),
+  ),
   channels: Type.Optional(Type.Array(ChannelInput)),
   personalChannels: Type.Optional(
     Type.Array(FiledPersonalChannel, {

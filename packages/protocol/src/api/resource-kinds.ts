@@ -26,6 +26,7 @@ import { pickBy } from '../values/objects.ts';
 import { writtenInFull, writtenMonitor } from '../monitors/written-monitor.ts';
 import { writtenSlo } from '../resources/written-slo.ts';
 import { FiledMonitor } from '../monitors/filed-monitor.ts';
+import { ClientInput, ClientResource, type Client } from './clients.ts';
 import { MaintenanceResource } from './maintenance.ts';
 import { MonitorResource } from './monitors.ts';
 import type { PlanInput } from './plan.ts';
@@ -114,6 +115,24 @@ const mapMatches = (route: Routing, map: MapSelector): Routing => ({
   ...(route.match && { match: map(route.match) }),
   ...(route.routes && { routes: route.routes.map((one) => mapMatches(one, map)) }),
 });
+
+export const CLIENT_KIND: ResourceKind<Client, typeof ClientResource> = {
+  name: 'client',
+  singular: 'client',
+  plural: 'clients',
+  section: 'clients',
+  planKey: 'clients',
+  isNamed: true,
+  ownership: 'exclusive',
+  scopes: { read: 'monitors:read', write: 'monitors:write' },
+  input: ClientInput,
+  path: '/v1/clients',
+  shown: ClientResource,
+  exported: ({ id, name, selector }) => ({ id, name, ...(selector && { selector }) }),
+  written: (client) => client,
+  mapSelectors: (client, map) =>
+    client.selector ? { ...client, selector: map(client.selector) } : client,
+};
 
 export const CHANNEL_KIND: ResourceKind<Channel, typeof Channel> = {
   name: 'channel',
@@ -344,6 +363,7 @@ export const SLA_KIND: DescribedKind<Sla, typeof SlaResource> = {
 
 /** In the order of a file. */
 export const RESOURCE_KINDS: readonly ResourceKind[] = [
+  CLIENT_KIND,
   CHANNEL_KIND,
   PERSONAL_CHANNEL_KIND,
   ROTATION_KIND,

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
-import { OwningTeams, Selector } from '../selectors/selector.ts';
+import { OwningClient, OwningTeams, Selector } from '../selectors/selector.ts';
 import { OwnerName } from './owner.ts';
 import { ReportPresentation } from './report.ts';
 
@@ -86,6 +86,7 @@ export type SlaResource = Static<typeof SlaResource>;
 export const NamedSlaInput = Strict({
   id: Type.Optional(Slug),
   name: writtenText(Type.String({ minLength: 1, maxLength: 200 })),
+  client: OwningClient,
   selector: Selector,
   credits: Type.Optional(Sla.properties.credits),
   ...Type.Omit(Sla, ['credits', 'agreedRevisions']).properties,

@@ -69,7 +69,7 @@ function requireConsistent(input: ChannelInput): void {
 }
 
 function requireLimitable(input: ChannelInput): void {
-  if (input.only === undefined) return;
+  if (input.only === undefined && typeof input.client !== 'string') return;
   if (input.lastResort !== undefined)
     throw badField('/lastResort', 'cannot be used with only: a limited channel gets no notices');
   if (input.type === 'twilio' && input.to === undefined)

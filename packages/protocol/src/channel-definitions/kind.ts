@@ -9,7 +9,7 @@ import Type, {
 } from 'typebox';
 import { SecretRef } from '../check-definitions/common.ts';
 import { Slug, Strict } from '../schema.ts';
-import { Selector } from '../selectors/selector.ts';
+import { OwningClient, Selector } from '../selectors/selector.ts';
 import { mapValues } from '../values/objects.ts';
 import { Wording } from './wording.ts';
 
@@ -126,6 +126,7 @@ type Common<T extends string, F extends TProperties> = {
   timezone: typeof ChannelTimezone;
   lastResort: typeof LastResort;
   only: typeof Only;
+  client: typeof OwningClient;
   /** The schema lacks it if a program is the reader. */
   wording: typeof OwnWording;
 } & F;
@@ -159,6 +160,7 @@ export function channelKind<const T extends string, F extends TProperties, S ext
     timezone: ChannelTimezone,
     lastResort: LastResort,
     only: Only,
+    client: OwningClient,
     ...(!traits.isProgram && { wording: OwnWording }),
   } as Common<T, F>;
   const inForm = (form: keyof SecretField) => mapValues(secrets, (field) => field[form]);

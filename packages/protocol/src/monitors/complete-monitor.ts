@@ -86,6 +86,7 @@ function complete(input: MonitorInput, defaults: MonitorDefaults): CompletedMoni
     id: monitorIdOf(input),
     name: monitorNameOf(input),
     group: input.group ?? null,
+    ...(input.client !== undefined && { client: input.client }),
     labels: input.labels ?? {},
     enabled: input.enabled ?? FIELDS.enabled.default,
     intervalMs,

@@ -2,7 +2,7 @@
  * The fields that monitors of all types share. Input schemas, `defaults:`, test runs, exports, the editor's defaults
  * and the table in docs/reference/monitors.md follow from these rows. `complete-monitor.ts` puts their values into a monitor.
  */
-import Type, { type TSchema } from 'typebox';
+import Type from 'typebox';
 import { AnomaliesInput, anomalyPolicyOf } from './anomalies.ts';
 import { AssertionsInput, WarnInput } from '../assertions/assertion.ts';
 import { checkKindOf, DEFAULT_CHECK_TYPE } from '../check-definitions/check.ts';
@@ -13,6 +13,7 @@ import type { CheckFacts } from '../check-definitions/kind.ts';
 import { formatDuration } from '../values/duration.ts';
 import { AlertsInput, writtenAlert } from './monitor-alerts.ts';
 import type { Monitor } from './monitor.ts';
+import type { MonitorField } from './monitor-field.ts';
 import { Nullable, Slug, Strict, LABELS_LIMIT } from '../schema.ts';
 import { Dependency } from '../selectors/selector.ts';
 import { ServiceLevelInput } from '../resources/service-level.ts';
@@ -24,27 +25,6 @@ import { writtenLevel } from '../resources/written-slo.ts';
 import { DurationInput } from '../parsing/bad-field.ts';
 import { VALUES_FIELD } from './value-fields.ts';
 import { StrictInput, writeChoices } from './judgements.ts';
-
-export interface MonitorField {
-  readonly schema: TSchema;
-  /**
-   * `probe` changes a result, `decide` a round's verdict: a test run takes these two. `schedule` says when rounds run
-   * and what follows them, and `describe` names the monitor.
-   */
-  readonly role: 'probe' | 'decide' | 'schedule' | 'describe';
-  /** In its written form. */
-  readonly default?: unknown;
-  /** Whether the API's `defaults` takes it. A file's takes others too: see `filed-defaults.ts`. */
-  readonly inherited?: true;
-  /** `listed`: for the types that list it under `uses`. `probed`: for those that agents probe. */
-  readonly only?: 'listed' | 'probed';
-  readonly secondName?: string;
-  /** Its written form in a complete monitor; null or undefined for none. Absent if another field holds it. */
-  readonly written?: (monitor: Monitor) => unknown;
-  /** Markdown for the docs: its meaning, and its default where the value does not say it all. */
-  readonly meaning: string;
-  readonly defaultText?: string;
-}
 
 type Types<Kinds> = {
   -readonly [I in keyof Kinds]: Kinds[I] extends { type: infer T } ? T : never;
@@ -72,6 +52,13 @@ export const MONITOR_FIELDS = {
     role: 'describe',
     written: ({ group }: Monitor): unknown => group,
     meaning: 'a heading to list it under; routes can match it',
+  },
+  client: {
+    schema: Nullable(Slug),
+    role: 'describe',
+    written: ({ client }: Monitor): unknown => client,
+    meaning: 'the [client](reference/clients.md) that it belongs to, or `null` for none',
+    defaultText: 'the client of its group',
   },
   labels: {
     schema: Type.Record(

@@ -7,7 +7,8 @@ import Type, {
   type TUnsafe,
 } from 'typebox';
 import { CHECK_KINDS } from '../check-definitions/index.ts';
-import { FIELD_ROWS, MONITOR_FIELDS, type MonitorField } from './fields-and-defaults.ts';
+import { FIELD_ROWS, MONITOR_FIELDS } from './fields-and-defaults.ts';
+import type { MonitorField } from './monitor-field.ts';
 import { Strict } from '../schema.ts';
 import { inputParserOf } from '../parsing/text.ts';
 

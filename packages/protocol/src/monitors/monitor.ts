@@ -20,6 +20,8 @@ export const Monitor = Strict({
   id: Slug,
   name: Type.String({ minLength: 1, maxLength: 200 }),
   group: Nullable(Type.String({ maxLength: 200 })),
+  /** Absent: none. In what is about to be written, absent leaves it open, and null is none. */
+  client: Type.Optional(Nullable(Slug)),
   labels: Type.Record(Type.String({ maxLength: 63 }), Type.String({ maxLength: 200 })),
   enabled: Type.Boolean(),
   intervalMs: Type.Integer({ minimum: 1_000, maximum: 86_400_000 }),

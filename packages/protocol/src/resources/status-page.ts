@@ -1,6 +1,6 @@
 /** Status pages, the public view of monitors: their input form and their stored form. */
 import Type, { type Static } from 'typebox';
-import { Selector } from '../selectors/selector.ts';
+import { OwningClient, Selector } from '../selectors/selector.ts';
 import { INPUT_LIMITS } from '../limits.ts';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
@@ -164,6 +164,7 @@ export const StatusPage = Strict({
   responseTimes: Type.Optional(
     Type.Boolean({ description: 'Show median response times, and offer badges of them.' }),
   ),
+  client: OwningClient,
   listed: Type.Optional(
     Type.Boolean({
       description:

@@ -1,7 +1,16 @@
 /** Selector matching. Separate from the schema, so that pages can load it alone. */
 import type { Selector } from './selector.ts';
 
-export interface Selectable {
+/** Something that may belong to a client. */
+export interface OfClient {
+  readonly client?: string | null;
+}
+
+/** What belongs to a client shows only that client's monitors. For the past, pass the monitor as it was then. */
+export const mayShow = ({ client = null }: OfClient, monitor: OfClient): boolean =>
+  client === null || client === monitor.client;
+
+export interface Selectable extends OfClient {
   readonly id: string;
   /** Absent from alerts that earlier releases have stored. */
   readonly name?: string;
@@ -22,14 +31,25 @@ export interface Claim {
 }
 
 /** A selector as it is evaluated. It is never stored or signed in this form. */
-export type ConfinedSelector = Selector & {
-  readonly within?: Claim;
-  /** The ids of monitors that it no longer covers. */
-  readonly except?: readonly string[];
-};
+export type ConfinedSelector = Selector &
+  OfClient & {
+    readonly within?: Claim;
+    /** The ids of monitors that it no longer covers. */
+    readonly except?: readonly string[];
+  };
 
-export const confine = (selector: Selector, claim: Claim | null): ConfinedSelector =>
-  claim === null || claim.teams.length === 0 ? selector : { ...selector, within: claim };
+export function confine(
+  selector: Selector,
+  claim: Claim | null,
+  client: OfClient['client'] = null,
+): ConfinedSelector {
+  const own = client === null ? selector : { ...selector, client };
+  return claim === null || claim.teams.length === 0 ? own : { ...own, within: claim };
+}
+
+/** What a limited channel gets; undefined for any other. */
+export const confineChannel = ({ only, client }: OfClient & { readonly only?: Selector }) =>
+  only && confine(only, null, client);
 
 export const matchTeam = ({ id }: { readonly id: string }): ConfinedSelector => ({
   within: { teams: [id] },
@@ -63,6 +83,7 @@ export function isSelected(monitor: Selectable, selector: ConfinedSelector): boo
     (!isNoticeName(id) ||
       selector.monitors?.some((one) => isNoticeName(one) && fits(id, one)) === true) &&
     isWithinClaim(monitor, selector.within) &&
+    mayShow(selector, monitor) &&
     selector.except?.includes(id) !== true &&
     (selector.monitors?.some((one) => fits(id, one) || (fits(name, one) && mayBeName(one))) ??
       true) &&

@@ -1,6 +1,6 @@
 /** Selects monitors for silences, routes, maintenance, status pages, SLOs and dependencies. */
 import Type, { type Static } from 'typebox';
-import { LABELS_LIMIT, Slug, Strict } from '../schema.ts';
+import { LABELS_LIMIT, Nullable, Slug, Strict } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
 
 /** `*` matches zero or more characters. */
@@ -24,6 +24,13 @@ export const SignedSelector = Strict({ ...Selector.properties, labels: Type.Opti
 /** A dependency: one monitor by id, or all that a selector matches. */
 export const Dependency = Type.Union([Slug, Selector]);
 export type Dependency = Static<typeof Dependency>;
+
+export const OwningClient = Type.Optional(
+  Type.With(Nullable(Slug), {
+    description:
+      "The client that it belongs to, or null for none. It shows only that client's monitors. Omit it to keep the client, or to take the one whose group it selects.",
+  }),
+);
 
 export const OwningTeams = Type.Optional(
   Type.Array(Slug, { description: 'The teams that own it. Absent: none.' }),

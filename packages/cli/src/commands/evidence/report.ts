@@ -13,6 +13,7 @@ import { warnOn, whenWitnessed, warnOfUnvouched, smallOption } from './evidence.
 interface Options extends ApiOptions {
   readonly monitor?: string;
   readonly group?: string;
+  readonly client?: string;
   readonly month?: string;
   readonly from?: string;
   readonly to?: string;
@@ -26,6 +27,12 @@ export function command(context: Context): Command {
   return withApi(new Command('report'))
     .option('--monitor <monitor>', 'id or name of the monitor')
     .addOption(new Option('--group <name>', 'one PDF for all its monitors').conflicts('monitor'))
+    .addOption(
+      new Option('--client <id>', 'the same for a client, also a removed one').conflicts([
+        'monitor',
+        'group',
+      ]),
+    )
     .addOption(new Option('--month <month>', 'a month (2026-01)').conflicts(['from', 'to']))
     .option('--from <time>', 'a day (2026-01-31, UTC) or a time (2026-01-31T12:00:00Z)')
     .option('--to <time>', 'the same; the period ends before it')
@@ -44,10 +51,11 @@ export function command(context: Context): Command {
       '\nThe file is checked offline by `verify`, like the evidence of an incident.\n',
     )
     .action(async (options: Options) => {
-      const { monitor, group, month, from, to, timezone, statusPage, out } = options;
+      const { monitor, group, client, month, from, to, timezone, statusPage, out } = options;
       requireSubject(options);
-      const what =
-        group === undefined ? `--monitor ${monitor}` : `--group ${JSON.stringify(group)}`;
+      const whole =
+        client === undefined ? `--group ${JSON.stringify(group)}` : `--client ${client}`;
+      const what = monitor === undefined ? whole : `--monitor ${monitor}`;
       const asked = periodOf(options);
       const when = month === undefined ? `--from ${from} --to ${to}` : `--month ${month}`;
       refuseTerminal(out, `${context.settings.commandName} report ${what} ${when}`, context);
@@ -57,7 +65,10 @@ export function command(context: Context): Command {
         'month' in asked
           ? await whenWitnessed(
               () =>
-                api.get(route('/v1/reports', { monitor, group, timezone, ...asked }), ReportList),
+                api.get(
+                  route('/v1/reports', { monitor, group, client, timezone, ...asked }),
+                  ReportList,
+                ),
               context,
             )
           : asked;
@@ -65,7 +76,7 @@ export function command(context: Context): Command {
       const format = options.format === 'json' ? undefined : options.format;
       const path =
         monitor === undefined
-          ? route('/v1/reports/pdf', { group, ...query })
+          ? route('/v1/reports/pdf', { group, client, ...query })
           : route('/v1/monitors/{id}/report', { id: monitor, ...query, format });
       const file = await whenWitnessed(() => api.bytes(path, warnOn(context)), context);
       await writeOutput(out, file, context);
@@ -73,13 +84,13 @@ export function command(context: Context): Command {
     });
 }
 
-function requireSubject({ monitor, group, format = 'pdf' }: Options): void {
-  if (monitor === undefined && group === undefined)
+function requireSubject({ monitor, group, client, format = 'pdf' }: Options): void {
+  if ((monitor ?? group ?? client) === undefined)
     throw new TrustMonitorError('config.invalid', 'a report needs --monitor or --group', {
       where: '--monitor',
-      hint: 'such as --monitor checkout, or --group Bakery',
+      hint: 'such as --monitor checkout, --group Bakery or --client bakery',
     });
-  if (group !== undefined && format !== 'pdf')
+  if (monitor === undefined && format !== 'pdf')
     throw new TrustMonitorError('config.invalid', 'the report of a group is a PDF', {
       where: '--format',
       hint: 'leave out --format: the PDF has the signed file of each monitor attached',

@@ -1,6 +1,7 @@
 /** `trustmonitor export [ID...]` */
 import {
   CHANNEL_KIND,
+  CLIENT_KIND,
   DEFAULT_OWNER,
   MAINTENANCE_KIND,
   MONITOR_KIND,
@@ -11,6 +12,8 @@ import {
   SLO_KIND,
   STATUS_PAGE_KIND,
   TrustMonitorError,
+  isSelected,
+  type ClientResource,
   type MonitorResource,
   type ResourceKind,
 } from '@trustmonitor/protocol';
@@ -63,6 +66,7 @@ export function command(context: Context): Command {
       const monitors = chosen(await api.monitors(), ids, options.owner);
       const shown = new Map<ResourceKind, readonly unknown[]>([[MONITOR_KIND, monitors]]);
       for (const kind of kindsOf(ids, options)) shown.set(kind, await list(api, kind, options));
+      await addClients(api, shown, options);
       const keepOwners = options.all === true && options.owner === undefined && hasOwners(shown);
       const exported = exportFile(shown, {
         keepOwners,
@@ -85,6 +89,39 @@ function kindsOf(ids: readonly string[], options: ExportCommandOptions): Resourc
     ...(options.statusPages === true ? [STATUS_PAGE_KIND] : []),
     ...(ids.length === 0 ? [SLO_KIND] : []),
   ];
+}
+
+/**
+ * Adds the clients that the file names, so that another server can apply it. A monitor does not repeat the client of its
+ * group, so that an edit of the group moves it.
+ */
+async function addClients(
+  api: ApiClient,
+  shown: Map<ResourceKind, readonly unknown[]>,
+  { owner }: ExportCommandOptions,
+): Promise<void> {
+  const findClient = (one: unknown) => at(one, ['client']) ?? at(one, ['spec', 'client']);
+  if ([...shown.values()].flat().every((one) => findClient(one) === undefined)) return;
+  const clients = (await api.section(CLIENT_KIND)) as ClientResource[];
+  const selectors = new Map(clients.map(({ id, selector }) => [id, selector]));
+  const monitors = (shown.get(MONITOR_KIND) as MonitorResource[]).map((monitor) => {
+    const { client, ...rest } = monitor;
+    const selector = selectors.get(client ?? '');
+    return selector !== undefined && isSelected(rest, selector) ? rest : monitor;
+  });
+  shown.set(MONITOR_KIND, monitors);
+  const named = new Set([...shown.values()].flat().map(findClient));
+  const needed = clients.filter(
+    (one) => named.has(one.id) && [null, owner ?? DEFAULT_OWNER].includes(one.owner),
+  );
+  shown.set(CLIENT_KIND, [
+    ...new Map(
+      [...needed, ...((shown.get(CLIENT_KIND) ?? []) as ClientResource[])].map((one) => [
+        one.id,
+        one,
+      ]),
+    ).values(),
+  ]);
 }
 
 /** With `--owner`, shared resources are still all listed, since the owner's monitors may name any. */

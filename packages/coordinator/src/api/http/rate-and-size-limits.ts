@@ -18,6 +18,7 @@ export const LIMITS = {
   'apply-monitors': { value: 100_000, of: 'monitors in one plan or apply' },
   'apply-channels': { value: 1_000, of: 'channels in one plan or apply' },
   'apply-slos': { value: 10_000, of: 'SLOs in one plan or apply' },
+  'apply-clients': { value: 1_000, of: 'clients in one plan or apply' },
   'apply-slas': { value: 1_000, of: 'SLAs in one plan or apply' },
   'apply-maintenance': { value: 10_000, of: 'maintenance windows in one plan or apply' },
   'apply-status-pages': { value: 500, of: 'status pages in one plan or apply' },

@@ -80,13 +80,21 @@ function changedTwice(shown: Fields, before: Fields): TrustMonitorError {
 }
 
 /** JSON Merge Patch (RFC 7396): null removes a field, objects are merged, all else is replaced. */
-export function merged(target: unknown, patch: unknown): unknown {
+function merged(target: unknown, patch: unknown): unknown {
   if (!isFields(patch)) return patch;
   const before = isFields(target) ? target : {};
   const kept = Object.entries(before).filter(([name]) => !(name in patch));
   const given = Object.entries(patch).filter(([, value]) => value !== null);
   const changed = given.map(([name, value]) => [name, merged(before[name], value)]);
   return Object.fromEntries([...kept, ...changed]);
+}
+
+/** An input without `client` keeps its client, so a null there stays. */
+export function patchInput(input: object, patch: unknown): unknown {
+  const result = merged(input, patch);
+  return isFields(patch) && patch['client'] === null
+    ? { ...(result as Fields), client: null }
+    : result;
 }
 
 /** Accepts any object: the patched result is validated instead. */

@@ -9,7 +9,7 @@ import { banRoutes } from './api-bans.ts';
 import { keyExchangeRoutes } from './monitors/key-exchanges.ts';
 import { baselineRoutes } from './anomalies.ts';
 import { borrowedRoutes } from './second-opinions.ts';
-import { clientRemovalRoutes } from './monitors/client-removals.ts';
+import { clientRoutes } from './monitors/clients.ts';
 import { bulkRoutes } from './monitors/bulk.ts';
 import { captureRoutes } from './screenshots.ts';
 import { channelRoutes } from './alerts/channels.ts';
@@ -114,7 +114,7 @@ export const ROUTES: readonly Routes[] = [
   revisionRoutes,
   changeRoutes,
   bulkRoutes,
-  clientRemovalRoutes,
+  clientRoutes,
   planRoutes,
   roundRoutes,
   historyRoutes,

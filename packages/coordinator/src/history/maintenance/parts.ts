@@ -4,8 +4,8 @@
  */
 import { makeUuid7, type Uuid7 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
-import { isPageKey, listClientsOf, selectClients } from '../../platform/store/clients.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { isPageKey, listOutletsOf, selectOutlets } from '../../platform/store/outlets-table.ts';
 import type { TeamMonitor } from '../../platform/store/selectable-table.ts';
 import type { StoredOccurrence } from './occurrences-table.ts';
 
@@ -17,9 +17,9 @@ export async function divideMonitors(
   monitors: readonly TeamMonitor[],
 ): Promise<string[][]> {
   if (monitors.length < 2) return [];
-  const clients = (await selectClients(db)).filter(({ key }) => !isPageKey(key));
+  const outlets = (await selectOutlets(db)).filter(({ key }) => !isPageKey(key));
   const parts = Map.groupBy(monitors, (one) =>
-    JSON.stringify([one.group, listClientsOf(clients, one)]),
+    JSON.stringify([one.client, one.group, listOutletsOf(outlets, one)]),
   );
   return parts.size < 2
     ? []

@@ -25,7 +25,9 @@ export async function foreseeLargeSlas(db: Queryable, plan: Planned): Promise<st
       ({ definition, claim }) =>
         !settledSlas.includes(definition.id) &&
         reach.has(claim) &&
-        plan.monitors.some((one) => isSelected(one, confine(definition.selector, claim))),
+        plan.monitors.some((one) =>
+          isSelected(one, confine(definition.selector, claim, definition.client)),
+        ),
     ),
   ];
   if (slas.length === 0) return [];
@@ -34,8 +36,8 @@ export async function foreseeLargeSlas(db: Queryable, plan: Planned): Promise<st
     (one) => !settled.has(one.id) && reach.has(one),
   );
   const all = [...plan.monitors, ...others];
-  return slas.flatMap(({ definition: { id, selector }, claim }) => {
-    const count = all.filter((one) => isSelected(one, confine(selector, claim))).length;
+  return slas.flatMap(({ definition: { id, selector, client }, claim }) => {
+    const count = all.filter((one) => isSelected(one, confine(selector, claim, client))).length;
     if (count <= MAX_GROUP_REPORTS) return [];
     return `The report of the SLA ${id} will fail: it selects ${count} monitors, and has room for ${MAX_GROUP_REPORTS}. Divide them among several SLAs.`;
   });

@@ -21,7 +21,7 @@ import {
   type SloChange,
   type MaintenanceWindow,
 } from '@trustmonitor/protocol';
-import { CHANNELS } from '../../recipients/channels/resource.ts';
+import { CHANNELS, limitToClient } from '../../recipients/channels/resource.ts';
 import { ROUTING } from '../../notifying/routing/routing.ts';
 import { WINDOWS } from '../../history/maintenance/resource.ts';
 import { withStableIds } from '../../history/maintenance/stable-ids.ts';
@@ -60,6 +60,8 @@ import { claimPage } from '../../publishing/status-pages/definitions/teams.ts';
 import { SOURCES } from '../../alerting/sources/resource.ts';
 import { withNamesakeIds } from '../monitors/namesake-ids.ts';
 import type { Review } from '../references/review.ts';
+import { CLIENTS, storeAssignment, type Assignment } from '../../platform/clients/index.ts';
+import { assignClients, listImplied } from './assign-clients.ts';
 import { foreseeEmptyLimits, foreseeGaps, foreseePaging, type Planned } from './foresee.ts';
 import { foreseeLargeSlas } from './large-slas.ts';
 import { foreseePageFaults } from './page-notes.ts';
@@ -70,6 +72,7 @@ type By = Applying & Change & Writer & { readonly apiUrl: string };
 
 /** In the order of their locks, in which each also follows those that it may name. */
 export const RESOURCES: readonly AnyResource<By>[] = [
+  CLIENTS,
   CHANNELS,
   PERSONAL_CHANNELS,
   ROTATIONS,
@@ -98,6 +101,7 @@ export class Plan {
   #namesakes: Planned['namesakes'] = [];
   /** The file's monitors, with the teams that they get. */
   #placed: readonly TeamMonitor[] = [];
+  #assignment: Assignment | null = null;
   readonly #sections: readonly Section<By>[];
 
   private constructor(run: PlanRun) {
@@ -135,6 +139,7 @@ export class Plan {
     requireNoFaults(faults);
     await requireOwnRegions(db, run.reach, placed);
     for (const section of plan.#sections) section.requireOwn();
+    plan.#assignment = await assignClients(db, plan.#sections, placed, run.reach);
     plan.#offers = listOffers(written, listed);
     plan.#namesakes = identified.notes;
     return plan;
@@ -157,10 +162,14 @@ export class Plan {
     // Keeps the channels that the plan names from being deleted, and pruned ones from being named.
     const isExclusive =
       RESOURCES.some((one) => one.locksRecipients && this.#sectionOf(one.kind)) ||
-      prunes(this.#run, CHANNEL_KIND);
+      prunes(this.#run, CHANNEL_KIND) ||
+      (this.#assignment?.implied.length ?? 0) > 0;
     await (isExclusive ? lock : shareLock)(tx, 'telling');
     const run = { ...this.#run, channels: await channelsAfter(tx, this.#run) };
+    // Again, because another write may have added a client meanwhile.
+    this.#assignment = await assignClients(tx, this.#sections, this.#placed, run.reach);
     const published = await this.#published(tx);
+    await storeAssignment(tx, this.#assignment, by.actor);
     const changes: ResourceChange[][] = [];
     for (const section of this.#sections) {
       const progress = section.kind === MONITOR_KIND ? onWritten : ignore;
@@ -240,11 +249,14 @@ export class Plan {
     }
     if (pagesAfter.length === 0) return [];
     const monitors = await selectSelectable(db);
+    const assigned = this.#assignment?.monitors;
     return publishedBy(
       { pages, monitors },
       {
         pages: pagesAfter,
-        monitors: [...this.#keepUntouched(MONITOR_KIND, monitors), ...this.#placed],
+        monitors: [...this.#keepUntouched(MONITOR_KIND, monitors), ...this.#placed].map((one) =>
+          assigned?.has(one.id) ? { ...one, client: assigned.get(one.id) ?? null } : one,
+        ),
       },
     );
   }
@@ -259,7 +271,10 @@ export class Plan {
       .map(({ previousOwner, ...slo }): SloChange =>
         slo.action === 'create' || previousOwner === owner ? slo : { ...slo, previousOwner },
       );
-    const resources = all.filter(({ kind }) => ![MONITOR_KIND.name, SLO_KIND.name].includes(kind));
+    const resources = [
+      ...(this.#assignment === null ? [] : listImplied(this.#assignment)),
+      ...all.filter(({ kind }) => ![MONITOR_KIND.name, SLO_KIND.name].includes(kind)),
+    ];
     return {
       owner,
       changes,
@@ -279,7 +294,7 @@ async function channelsAfter(
   db: Queryable,
   plan: Pick<PlanRun, 'body' | 'owner'>,
 ): Promise<PlanRun['channels']> {
-  const listed = plan.body.channels ?? [];
+  const listed = (plan.body.channels ?? []).map(limitToClient);
   const ids = listed.map(({ id }) => id);
   const pruned = prunes(plan, CHANNEL_KIND) ? await selectChannelsOwned(db, plan.owner, ids) : [];
   const replaced = new Set([...ids, ...pruned]);

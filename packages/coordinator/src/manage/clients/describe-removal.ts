@@ -1,5 +1,6 @@
 /** Says what goes with a client, what stays, and which reports it has not got yet. */
 import {
+  CLIENT_KIND,
   IMPORT_OWNER,
   MAINTENANCE_KIND,
   NAMED_SLA_KIND,
@@ -45,10 +46,12 @@ function describeOwn(part: OwnPart): ClientPart {
 
 export function describeParts(
   client: FoundClient,
-  { group, deleteMonitors = false }: ClientRemovalInput,
-): Pick<ClientRemoval, 'removed' | 'kept'> {
+  { deleteMonitors = false }: ClientRemovalInput,
+): Pick<ClientRemoval, 'client' | 'removed' | 'kept'> {
+  const record = client.client;
+  const group = client.group ?? record?.definition.id ?? '';
   const monitors = client.monitors.map(({ definition, owner }) => {
-    const summary = `The monitor ${definition.name}${deleteMonitors ? '' : ', without a group'}`;
+    const summary = `The monitor ${definition.name}${deleteMonitors ? '' : `, without a ${definition.group === client.group ? 'group' : 'client'}`}`;
     return describe('monitor', definition.id, summary, owner);
   });
   const links = [
@@ -56,7 +59,19 @@ export function describeParts(
     ['proof_link', client.proofLinks.length, 'evidence'],
   ] as const;
   return {
+    client: record?.definition.id ?? null,
     removed: [
+      // A file that lists the client would bring it back.
+      ...(record?.owner
+        ? [
+            describe(
+              CLIENT_KIND.name,
+              record.definition.id,
+              `The client ${record.definition.name}`,
+              record.owner,
+            ),
+          ]
+        : []),
       ...client.own.map(describeOwn),
       ...client.monitorSlas.map(({ monitor }) =>
         describe('monitor_sla', monitor, `The SLA of the monitor ${monitor}`),

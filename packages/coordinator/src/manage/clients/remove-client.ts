@@ -1,4 +1,5 @@
-/** The reverse of setting up a client. It is one transaction, and ends the group, so that nobody inherits it. */
+/** The reverse of setting up a client. It is one transaction, and ends the client and its group, so that nobody inherits them. */
+import { markClientRemoved, selectClientEndMs } from '../../platform/store/clients-table.ts';
 import {
   TrustMonitorError,
   type ClientRemoval,
@@ -19,16 +20,22 @@ import { SLAS } from '../../publishing/sla/change-sla.ts';
 import { applyBulk, type Caller } from '../monitors/bulk.ts';
 import type { MonitorChangeDeps } from '../monitors/change.ts';
 import { describeParts, readReporting } from './describe-removal.ts';
-import { findClient } from './find-client.ts';
+import { findClient, type FoundClient } from './find-client.ts';
+
+/** When its last monitor left; null while it has one. */
+async function findEndMs(db: Queryable, { client, groupId }: FoundClient): Promise<number | null> {
+  if (client !== null) return selectClientEndMs(db, client.definition.id);
+  return groupId === null ? null : selectGroupEndMs(db, groupId);
+}
 
 export async function previewRemoval(
   db: Queryable,
   input: ClientRemovalInput,
   nowMs: number,
 ): Promise<ClientRemoval> {
-  const client = await findClient(db, input.group);
+  const client = await findClient(db, input);
   const { email, listLastReports } = await readReporting(db, client, nowMs);
-  const lastReports = listLastReports((await selectGroupEndMs(db, client.groupId)) ?? nowMs);
+  const lastReports = listLastReports((await findEndMs(db, client)) ?? nowMs);
   return { dryRun: true, ...describeParts(client, input), lastReports, email };
 }
 
@@ -48,11 +55,13 @@ export async function removeClient(
   run: Run,
   { actor, requireScope, confirm }: Caller,
 ): Promise<ClientRemoval> {
-  const { group, deleteMonitors = false, includeOwned = false } = input;
+  const { deleteMonitors = false, includeOwned = false } = input;
   const { ids, ...removal } = await changeSigned(deps, actor, async (tx, change) => {
     const by = { ...change, requireScope };
     await lockClaims(tx);
-    const client = await findClient(tx, group);
+    const client = await findClient(tx, input);
+    const { group } = client;
+    const subject = group ?? client.client?.definition.id ?? '';
     const parts = describeParts(client, input);
     if (!includeOwned) requireUnowned(parts);
     for (const { resource } of client.own) requireScope(resource.kind.scopes.write);
@@ -60,11 +69,19 @@ export async function removeClient(
     const { email, listLastReports } = await readReporting(tx, client, run.nowMs);
     const monitors = client.monitors.map(({ definition }) => definition.id);
     // The monitors go first, so that their tenures end while the SLA still applies.
-    const edit = deleteMonitors
-      ? { action: 'delete' as const }
-      : { action: 'move' as const, group: null };
-    await applyBulk(tx, monitors, { ...edit, includeOwned: true }, run, by);
-    const check = <Stored>(stored: Stored | null): Stored => found(stored, `part of ${group}`);
+    for (const [was, some] of Map.groupBy(client.monitors, ({ definition }) => definition.group)) {
+      const edit = deleteMonitors
+        ? { action: 'delete' as const }
+        : { action: 'move' as const, group: was === group ? null : was, client: null };
+      await applyBulk(
+        tx,
+        some.map(({ definition }) => definition.id),
+        { ...edit, includeOwned: true },
+        run,
+        by,
+      );
+    }
+    const check = <Stored>(stored: Stored | null): Stored => found(stored, `part of ${subject}`);
     const removing = { run, by, check, isRecipient: true };
     for (const { monitor } of client.monitorSlas)
       await removeOne(tx, SLAS, { ...removing, id: monitor });
@@ -74,15 +91,16 @@ export async function removeClient(
     }
     for (const { id } of client.reportLinks) await endReportLink(tx, id, actor);
     for (const id of client.proofLinks) await endProofLink(tx, id, actor);
-    await endGroup(tx, group);
+    if (client.client !== null) await markClientRemoved(tx, client.client.definition.id);
+    if (group !== undefined) await endGroup(tx, group);
     await insertAudit(tx, {
       actor,
       action: 'client.removed',
-      subject: group,
+      subject,
       detail: { deleteMonitors },
     });
     await confirm(tx);
-    const lastReports = listLastReports((await selectGroupEndMs(tx, client.groupId)) ?? run.nowMs);
+    const lastReports = listLastReports((await findEndMs(tx, client)) ?? run.nowMs);
     return { ids: monitors, dryRun: false, ...parts, lastReports, email };
   });
   deps.loop.monitorsChanged(ids);

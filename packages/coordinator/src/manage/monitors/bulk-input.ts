@@ -38,6 +38,9 @@ export function requireMeant(input: BulkInput): void {
   if (input.renameGroup !== undefined && action !== 'move') {
     throw misfit('/renameGroup', 'is only for the action move', 'Leave it out.');
   }
+  if (input.client !== undefined && (action !== 'move' || input.renameGroup === true)) {
+    throw misfit('/client', 'is only for the action move, without renameGroup', 'Leave it out.');
+  }
   const scheduled = SCHEDULE_FIELDS.find((field) => input[field] !== undefined);
   if (action === 'set-schedule' && scheduled === undefined) {
     throw misfit(
@@ -50,6 +53,7 @@ export function requireMeant(input: BulkInput): void {
     throw misfit(`/${scheduled}`, 'is only for the action set-schedule', 'Leave it out.');
   }
   for (const [user, field, example] of ARGUMENTS) {
+    if (field === 'group' && input.client !== undefined) continue;
     if ((action === user) === (input[field] !== undefined)) continue;
     const detail = action === user ? `is required by ${user}` : `is not used by ${action}`;
     throw misfit(`/${field}`, detail, `Such as ${example}.`);

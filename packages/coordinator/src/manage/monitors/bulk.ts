@@ -1,5 +1,11 @@
 /** Previews or atomically applies one change to many monitors. */
 import {
+  assignMonitors,
+  findGroup,
+  requireClient,
+  withOwner,
+} from '../../platform/clients/index.ts';
+import {
   TrustMonitorError,
   INPUT_LIMITS,
   describeExcess,
@@ -101,7 +107,12 @@ export async function previewBulk(
   }
   await requireKnownChannels(db, input, reach);
   const rename = input.renameGroup === true && (await GroupRename.prepare(db, ids, input, run));
-  const edited = (await prepareAll(stored, input, run)).map(({ definition }) => definition);
+  const assign = await assignMonitors(db);
+  const edited = (await prepareAll(stored, input, run)).map(({ definition }, i) => {
+    const was = stored[i] && withTeams(stored[i]);
+    // The client of a renamed group follows it.
+    return rename ? withOwner(definition, was?.client ?? null) : assign(definition, was);
+  });
   const placed = await placeMonitors(db, reach, edited);
   if (input.regions !== undefined) await requireOwnRegions(db, reach, placed);
   const published = await newlyPublished(
@@ -110,9 +121,9 @@ export async function previewBulk(
     placed.filter((one) => reach.has(one)),
   );
   return {
-    monitors: stored.map(({ definition }, i) => ({
+    monitors: stored.map(({ definition, client }, i) => ({
       id: definition.id,
-      change: isDeepStrictEqual(definition, edited[i]) ? 'unchanged' : 'update',
+      change: isDeepStrictEqual(withOwner(definition, client), edited[i]) ? 'unchanged' : 'update',
     })),
     ...(published.length > 0 && { published }),
     ...(rename && { carried: rename.carried }),
@@ -187,6 +198,10 @@ export async function applyBulk(
 }
 
 async function readEdit(db: Queryable, input: BulkInput, reach: Reach): Promise<Edit> {
+  if (typeof input.client === 'string' && input.group === undefined) {
+    const group = findGroup((await requireClient(db, input.client)).definition);
+    return { ...input, ...(group !== undefined && { group }) };
+  }
   if (input.withEscalation !== true) return input;
   if (reach.isLimited) {
     const hint = 'Add the rotations of your team one by one.';
@@ -285,8 +300,8 @@ function requireUnowned(changing: readonly StoredMonitor[], { action, includeOwn
 
 function changed(stored: StoredMonitor, input: Edit): Monitor {
   const { definition } = stored;
-  const { action, labels = {}, group = null, channels = null } = input;
-  if (action === 'move') return { ...definition, group };
+  const { action, labels = {}, group = definition.group, client, channels = null } = input;
+  if (action === 'move') return { ...definition, group, ...(client !== undefined && { client }) };
   if (action === 'set-channels') {
     const { escalation } = input;
     const chosen = escalation === undefined ? {} : { [ESCALATION_LABEL]: escalation };

@@ -1,4 +1,5 @@
 /** Validates monitors, and writes their revisions. */
+import { assignMonitors, withOwner } from '../../platform/clients/index.ts';
 import { closingOf, lifeOf } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import {
@@ -37,6 +38,7 @@ import {
   lockMonitors,
   markMonitorsDeleted,
   selectMonitors,
+  withTeams,
   type LockedMonitor,
   type StoredMonitor,
 } from '../../platform/store/monitors.ts';
@@ -166,8 +168,8 @@ function requireReachableQuorum(monitor: Monitor, enrolled: readonly EnrolledReg
 const IMPLIED = { maxRedirects: DEFAULT_MAX_REDIRECTS, ...writeChoices(JUDGEMENT_NAMES, true) };
 
 /** Secrets are compared in their sealed form. */
-export const viewOf = ({ definition, sealedSecrets }: StoredMonitor): View<Monitor> => ({
-  definition,
+export const viewOf = ({ definition, client, sealedSecrets }: StoredMonitor): View<Monitor> => ({
+  definition: withOwner(definition, client),
   hidden: sealedSecrets,
   implied: IMPLIED,
 });
@@ -230,8 +232,13 @@ export async function writeLocked(
 ): Promise<Map<string, Change>> {
   const ids = monitors.map(({ definition }) => definition.id);
   const rows = new Map((await selectMonitors(tx, ids)).map((row) => [row.definition.id, row]));
-  const all = monitors.map((item) => {
-    const stored = rows.get(item.definition.id) ?? null;
+  const assign = await assignMonitors(tx);
+  const all = monitors.map((written) => {
+    const stored = rows.get(written.definition.id) ?? null;
+    const item = {
+      ...written,
+      definition: assign(written.definition, stored ? withTeams(stored) : undefined),
+    };
     return { item, stored, change: changeOf(item, stored, writing.box) };
   });
   const changed = all.filter(({ change }) => change !== 'unchanged');
@@ -244,7 +251,7 @@ interface Changed {
   readonly stored: StoredMonitor | null;
 }
 
-/** Writes a revision of each. All must be locked, with unique ids. */
+/** Writes a revision of each. All must be locked, with unique ids, and have their clients. */
 export async function writeRevisions(
   tx: Queryable,
   changed: readonly Changed[],
@@ -299,7 +306,7 @@ function entryOf({ item, stored }: Changed, writing: Writing): AuditEntry {
       fields: auditedFields(MONITOR_KIND, stored && viewOf(stored), after).fields,
     },
     before: stored && digestOfState(stored.definition),
-    after: digestOfState(definition),
+    after: digestOfState(withOwner(definition, null)),
   };
 }
 

@@ -1,5 +1,8 @@
 /** Renames a group: its monitors move, and everything that selects the group follows. */
+import { selectClients } from '../../platform/store/clients-table.ts';
+import { writeClient } from '../../platform/clients/index.ts';
 import {
+  CLIENT_KIND,
   MONITOR_KIND,
   NAMED_SLA_KIND,
   STATUS_PAGE_KIND,
@@ -56,7 +59,7 @@ export class GroupRename {
   readonly #run: Run;
   readonly #from: string;
   readonly #to: string;
-  /** Written before the monitors move, which would otherwise leave their teams. */
+  /** Written before the monitors move, which would otherwise leave their teams and clients. */
   #first: Step[] = [];
   #last: Step[] = [];
 
@@ -93,6 +96,7 @@ export class GroupRename {
     const rename = new GroupRename(db, run, from, to);
     await rename.#requireNoMaintenance();
     rename.#first = [
+      ...(await rename.#planClients()),
       ...(await rename.#planTeams()),
       ...(await rename.#planSources()),
       ...(await rename.#planSilences()),
@@ -133,9 +137,9 @@ export class GroupRename {
     return { ...selector, groups: hasGroup(renamed, this.#to) ? renamed : [...renamed, this.#to] };
   }
 
-  /** An SLA's name is the title of its monthly report. */
-  #retitle(sla: NamedSla): NamedSla {
-    return sla.name === this.#from ? { ...sla, name: this.#to } : sla;
+  /** The name of an SLA or a client is the title of its report. */
+  #retitle<T extends { readonly name: string }>(named: T): T {
+    return named.name === this.#from ? { ...named, name: this.#to } : named;
   }
 
   /** The selector of a running occurrence is signed. */
@@ -147,6 +151,22 @@ export class GroupRename {
         'Rename the group when it has ended.',
       );
     }
+  }
+
+  async #planClients(): Promise<Step[]> {
+    return (await selectClients(this.#db)).flatMap((stored): Step[] => {
+      const { definition: before, owner } = stored;
+      const carried = CLIENT_KIND.mapSelectors?.(before, (one) =>
+        this.#carry(one, `the client ${before.id}`),
+      );
+      if (carried === undefined || isDeepStrictEqual(before, carried)) return [];
+      const after = this.#retitle(carried);
+      const write = ({ actor }: By) =>
+        writeClient(this.#db, { before, after }, { actor, isDeclared: false });
+      return [
+        { kind: CLIENT_KIND.name, id: after.id, owner, scope: CLIENT_KIND.scopes.write, write },
+      ];
+    });
   }
 
   async #planTeams(): Promise<Step[]> {

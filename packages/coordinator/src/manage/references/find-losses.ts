@@ -74,18 +74,21 @@ function listSelected(referrer: Referrer, setup: Setup): Referred[] {
   return listWhere(setup, (one) => selectors.some((selector) => isSelected(one, selector)));
 }
 
-const CLIENT_KINDS: readonly unknown[] = [STATUS_PAGE_KIND, NAMED_SLA_KIND, CHANNEL_KIND];
+const OUTLET_KINDS: readonly unknown[] = [STATUS_PAGE_KIND, NAMED_SLA_KIND, CHANNEL_KIND];
 
 function isHandedOn(id: string, before: Setup, after: Setup): boolean {
   const [was, is] = [before.changed.get(id), after.changed.get(id)];
   if (was === undefined || is === undefined) return false;
-  if (was.group === is.group && isDeepStrictEqual(was.labels, is.labels)) return false;
-  const listClients = ({ all }: Setup, monitor: Referred): string[] =>
-    all
-      .filter(({ resource }) => CLIENT_KINDS.includes(resource.kind))
+  if (isDeepStrictEqual([was.client, was.group, was.labels], [is.client, is.group, is.labels]))
+    return false;
+  const describe = ({ all }: Setup, monitor: Referred) => ({
+    client: monitor.client ?? null,
+    outlets: all
+      .filter(({ resource }) => OUTLET_KINDS.includes(resource.kind))
       .filter((one) => listConfined(one).some((selector) => isSelected(monitor, selector)))
-      .map(nameReferrer);
-  return isHandover(listClients(before, was), listClients(after, is));
+      .map(nameReferrer),
+  });
+  return isHandover(describe(before, was), describe(after, is));
 }
 
 /** For a window that goes on selecting a monitor that is handed on. */

@@ -1,5 +1,10 @@
 /** The resources that select monitors, read through their descriptions. */
-import { confine, listSelectors, type ConfinedSelector } from '@trustmonitor/protocol';
+import {
+  confine,
+  listSelectors,
+  type ConfinedSelector,
+  type OfClient,
+} from '@trustmonitor/protocol';
 import { CHANNELS } from '../../recipients/channels/resource.ts';
 import { SLOS } from '../../alerting/slo/resource.ts';
 import { WINDOWS } from '../../history/maintenance/resource.ts';
@@ -50,4 +55,6 @@ export async function readReferrers(db: Queryable): Promise<Referrers> {
 export const nameReferrer = ({ resource, id }: Referrer): string => `${resource.kind.name}/${id}`;
 
 export const listConfined = ({ resource, definition, claim }: Referrer): ConfinedSelector[] =>
-  listSelectors(resource.kind, definition).map((selector) => confine(selector, claim));
+  listSelectors(resource.kind, definition).map((selector) =>
+    confine(selector, claim, (definition as OfClient).client),
+  );

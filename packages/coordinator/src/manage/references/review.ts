@@ -103,13 +103,26 @@ export async function withMonitors(
   const owners = new Map(before.monitors.map((one) => [one.id, one.owner]));
   const both = await mapInSlices(
     written,
-    ({ id, name, group, labels, teams, enabled, alerts, check, slo, dependsOn = [] }) => {
+    ({
+      id,
+      name,
+      group,
+      labels,
+      teams,
+      client = null,
+      enabled,
+      alerts,
+      check,
+      slo,
+      dependsOn = [],
+    }) => {
       const common = {
         id,
         name,
         group,
         labels,
         teams,
+        client,
         enabled,
         rule: decodeCheck(check).rule ?? null,
       };

@@ -1,5 +1,5 @@
 /** Builds what a channel is sent: the part of a message that its reader may see now, and the ways to answer it. */
-import { channelKindOf } from '@trustmonitor/protocol';
+import { confineChannel, channelKindOf } from '@trustmonitor/protocol';
 import { isUnrecordedPage } from '../../messages/kinds/notice.ts';
 import { asksForAnswer, isAcknowledgeable } from '../../messages/message.ts';
 import type { Message as Payload } from '../../messages/story.ts';
@@ -76,7 +76,7 @@ async function fitToReader(
   payload: Payload,
 ): Promise<Payload | null> {
   if (person !== null) return personalMessage(directory, payload, person, apiUrl);
-  const [{ only }, reach] = [stored.definition, await directory.findReach(channel)];
+  const [only, reach] = [confineChannel(stored.definition), await directory.findReach(channel)];
   return only
     ? limitedMessage(directory, payload, only, reach)
     : teamMessage(directory, payload, reach, apiUrl);

@@ -45,13 +45,14 @@ export function buildConfig(snapshot: Snapshot, since: SinceSnapshot, atMs: numb
 /** A monitor's settings, as an alert's facts have them. */
 export function toSubject(
   { monitor, dependsOn, settleMs, alerts }: AlertFacts,
-  { memberships }: Snapshot,
+  { memberships, clients }: Snapshot,
 ): Subject {
   const teams = memberships.get(monitor?.id ?? '') ?? [];
+  const client = clients.get(monitor?.id ?? '');
   return {
     revision: '',
     life: 'watched',
-    monitor: monitor && { ...monitor, teams },
+    monitor: monitor && { ...monitor, teams, ...(client && { client }) },
     dependsOn,
     settleMs,
     alerts,

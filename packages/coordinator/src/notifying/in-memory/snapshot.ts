@@ -3,6 +3,7 @@
  * A database that cannot be written often still answers, so the copy is kept current then too. It never goes back to
  * what a standby has: memory would page again for the outages that the standby has missed.
  */
+import { selectMonitorClients } from '../../platform/store/clients-table.ts';
 import type { AlertChange, RoutingConfig } from '@trustmonitor/alerting';
 import type { RoutingState } from '@trustmonitor/alerting/routing';
 import { DAY_MS, isTrustMonitorError } from '@trustmonitor/protocol';
@@ -59,6 +60,8 @@ interface Settings {
   readonly mark: ReadMark;
   readonly routing: ReadRouting;
   readonly memberships: Memberships;
+  /** By monitor. */
+  readonly clients: ReadonlyMap<string, string>;
   /** Those for problems of the monitoring itself. */
   readonly noticeChannels: readonly StoredChannel[];
   readonly operatorName?: string | undefined;
@@ -190,6 +193,7 @@ async function readSettings(db: Queryable, nowMs: number): Promise<Settings> {
     noticeChannels: await readNoticeChannels(db, nowMs),
     operatorName: (await selectOperator(db))?.name,
     memberships: await selectMemberships(db),
+    clients: await selectMonitorClients(db),
     routing: await readRouting(db, nowMs),
   };
 }

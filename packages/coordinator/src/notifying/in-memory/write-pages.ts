@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import type { RoutingConfig } from '@trustmonitor/alerting';
 import { receiversOf, type AlertState } from '@trustmonitor/alerting/routing';
-import { isSelected, type Selector } from '@trustmonitor/protocol';
+import { confineChannel, isSelected, type Selector } from '@trustmonitor/protocol';
 import { countOthers } from '../../messages/group-words.ts';
 import type { Acknowledgement, NamedMonitor } from '../../messages/kind.ts';
 import {
@@ -99,7 +99,7 @@ type Run = [Line, ...Line[]];
 
 function writeUnrecorded(run: Run, context: PageContext): NewMessage[] {
   const { channel, snapshot, config } = context;
-  const only = recallAddressee(snapshot, channel)?.stored.definition.only;
+  const only = confineChannel(recallAddressee(snapshot, channel)?.stored.definition ?? {});
   const notices = only ? describeForClient(run, only, context) : describeOutages(run, context);
   return notices.map((notice) => {
     const about = run.flatMap(({ item, message }) =>

@@ -13,7 +13,8 @@ import {
 } from '@trustmonitor/protocol';
 import { found } from '../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectMonitor } from '../../platform/store/monitors.ts';
+import { assignMonitors } from '../../platform/clients/index.ts';
+import { selectMonitor, withTeams } from '../../platform/store/monitors.ts';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
 import { placeMonitors, requireOwnChannels, type Reach } from '../../platform/teams/index.ts';
 import { burnFacts, burnKey, commonOf, incidentFacts, warningFacts } from '../../messages/facts.ts';
@@ -89,12 +90,16 @@ async function imagineMonitor(
   const stored = id === undefined ? null : found(reach.has(read) ? read : null, `monitor ${id}`);
   if (unsaved === undefined) {
     if (stored === null) throw badField('/monitor', 'is required without unsaved');
-    return { ...stored.definition, teams: stored.teams };
+    return withTeams(stored);
   }
   const before = stored?.definition ?? completeMonitor({ name: 'new', url: 'https://new.invalid' });
   const alerts = unsaved.alerts?.map(completeAlert) ?? null;
+  const assign = await assignMonitors(db);
   const [placed] = await placeMonitors(db, reach, [
-    { ...before, ...unsaved, id: id ?? unsaved.id, alerts, enabled: true },
+    assign(
+      { ...before, ...unsaved, id: id ?? unsaved.id, alerts, enabled: true },
+      stored ? withTeams(stored) : undefined,
+    ),
   ]);
   if (placed === undefined || !reach.has(placed))
     throw reach.refusal('the monitor would be outside your teams', '/unsaved');

@@ -7,6 +7,7 @@ import {
   type RoutingConfig,
 } from '@trustmonitor/alerting';
 import {
+  confineChannel,
   channelKindOf,
   confine,
   matchTeam,
@@ -223,7 +224,7 @@ export function recipientsAt(tree: Routing, names: readonly string[], known: Kno
   };
   const shared = channels.map((channel) => readShared(channel));
   const limited = known.limited.map(({ definition, receiver }) =>
-    readShared({ ...definition, receiver }, definition.only),
+    readShared({ ...definition, receiver }, confineChannel(definition)),
   );
   const owners = new Map(
     people.flatMap((one) => one.channels.map(({ id }) => [id, one.token.name] as const)),

@@ -129,12 +129,12 @@ async function selectSharedWarnings(db: Queryable, keys: readonly string[]): Pro
 }
 
 function subjectOfMonitor(row: MonitorRow): Subject {
-  const { id, name, group, labels, teams } = row;
+  const { id, name, group, labels, teams, client } = row;
   const policy = { recoverRounds: row.recover_rounds };
   return {
-    revision: `${[row.revision, ...teams].join()}${row.is_deleted ? ' deleted' : ''}`,
+    revision: `${[row.revision, ...teams].join()}${client ? ` of ${client}` : ''}${row.is_deleted ? ' deleted' : ''}`,
     life: lifeOf(row.is_deleted ? null : row),
-    monitor: { id, name, group, labels, teams },
+    monitor: { id, name, group, labels, teams, ...(client && { client }) },
     dependsOn: row.depends_on ?? [],
     settleMs: settleMsOf({ intervalMs: row.interval_ms, policy }),
     alerts: ownRoutes(row.alerts),

@@ -50,6 +50,13 @@ export interface Writing<Item, Stored> {
   readonly stored: Stored | null;
 }
 
+/** One with its client. */
+export interface Assigned<Item> {
+  readonly item: Item;
+  /** Present if that client must be created or renamed first, under the lock on recipients. */
+  readonly writeImplied?: (actor: Actor) => Promise<void>;
+}
+
 /** A whole section: what the file lists, in its order, and the ids that are pruned. */
 interface Listed<Item> {
   readonly items: readonly Item[];
@@ -87,6 +94,8 @@ export interface Resource<
   /** Completes and validates what needs nothing stored. */
   prepare(input: Input, run: Run): Item;
   idOf(item: Item): string;
+  /** Gives one that is written alone its client. A file's get theirs together. */
+  assign?(tx: Queryable, item: Item, run: Run): Promise<Assigned<Item>>;
   /** Whether one that does not exist is left out. */
   isObsolete?(item: Item, run: Run): boolean;
 

@@ -30,6 +30,8 @@ interface Entry {
   readonly id: string;
   readonly pointer: string;
   readonly item: unknown;
+  /** Before `assign` completed it. */
+  readonly prepared?: unknown;
 }
 type Read = Entry & Writing<unknown, AnyStored>;
 
@@ -59,9 +61,27 @@ export class Section<By extends Applying> {
     return [...this.#listed.ids, ...this.#pruned];
   }
 
+  get pruned(): readonly string[] {
+    return this.#pruned;
+  }
+
   /** What the file lists, completed. */
   get items(): unknown[] {
     return this.#listed.items;
+  }
+
+  /** What the file lists, without what `assign` has added. */
+  get prepared(): unknown[] {
+    return this.#entries.map(({ item, prepared = item }) => prepared);
+  }
+
+  /** Adds to each item what depends on other sections, in place of what an earlier call has added. */
+  assign(complete: (prepared: unknown) => unknown): void {
+    this.#entries = this.#entries.map(({ item, prepared = item, ...entry }) => ({
+      ...entry,
+      prepared,
+      item: complete(prepared),
+    }));
   }
 
   get #listed() {

@@ -37,14 +37,15 @@ export async function writeOne<Item, Stored extends AnyStored, By extends Applyi
   storage: Storage<unknown, Item, Stored, By>,
   { id, by, prepare, run: given }: Write<Item, Stored, By>,
 ): Promise<void> {
-  await (storage.locksRecipients ? lock : shareLock)(tx, 'telling');
-  const run = { ...given, channels: await selectChannels(tx) };
   const read = async () => {
     const stored = await selectOne(tx, storage, id);
     const writing = { item: prepare(stored), stored };
-    if (run.reach.isLimited) await storage.teams?.requireWithin(tx, writing, run.reach);
+    if (given.reach.isLimited) await storage.teams?.requireWithin(tx, writing, given.reach);
     return { ...writing, listed: { items: [writing.item], ids: [id], pruned: [] } };
   };
+  const foreseen = await storage.assign?.(tx, (await read()).item, given);
+  await (storage.locksRecipients || foreseen?.writeImplied ? lock : shareLock)(tx, 'telling');
+  const run = { ...given, channels: await selectChannels(tx) };
   await storage.lock(tx, (await read()).listed, by, run.reach);
   const { listed, ...writing } = await read();
   storage.validate?.(writing, run);
@@ -54,7 +55,11 @@ export async function writeOne<Item, Stored extends AnyStored, By extends Applyi
     const faults = (await storage.validateAll?.(tx, listed, run)) ?? [];
     requireNoFaults(faults.map((one) => ({ ...one, pointer: one.pointer.replace(/^\/0/, '') })));
   }
-  await storage.write(tx, [writing], run, by);
+  const { item, writeImplied } = (await storage.assign?.(tx, writing.item, run)) ?? {
+    item: writing.item,
+  };
+  await writeImplied?.(by.actor);
+  await storage.write(tx, [{ ...writing, item }], run, by);
   await storage.finish?.(by);
 }
 

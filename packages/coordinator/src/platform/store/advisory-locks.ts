@@ -18,7 +18,7 @@ const LOCKS = {
   timelineTotals: 7_070_151,
   /** The log's tiles are packed in order. */
   tiles: 7_070_117,
-  /** Guards the set of channels, references to them, alert routing, and teams. */
+  /** Guards the set of channels, references to them, alert routing, teams and clients. */
   telling: 7_070_025,
   /** Concurrent edits of dependencies could create a cycle. */
   dependencies: 7_070_018,

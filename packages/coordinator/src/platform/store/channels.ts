@@ -4,8 +4,9 @@
  */
 import { invalidInput } from '../runtime/input-errors.ts';
 import type { Channel, OwnerName, Uuid7 } from '@trustmonitor/protocol';
+import { withClient } from './clients-table.ts';
 import type { Queryable } from './database.ts';
-import { changeClient } from './tenures/index.ts';
+import { changeOutlet } from './tenures/index.ts';
 
 export interface StoredChannel {
   readonly definition: Channel;
@@ -32,7 +33,8 @@ const toStored = (row: Row): StoredChannel => ({
 });
 
 /** The previous release may have given a limited channel's id to a new channel, which then replaces it. */
-const LIMITED = `(select * from limited_channel where id not in (select id from channel))`;
+const LIMITED = `(select id, ${withClient('definition')} as definition, sealed_secrets, receiver, owner
+  from limited_channel where id not in (select id from channel))`;
 
 export const ANY_CHANNEL = `(
   select id, definition, sealed_secrets, owner from channel
@@ -221,7 +223,7 @@ export async function upsertChannel(
 ): Promise<void> {
   const values = [definition.id, definition, sealedSecrets, receiver];
   const upsert = definition.only === undefined ? upsertShared : upsertLimited;
-  await changeClient(tx, `channel/${definition.id}`, () => upsert(tx, values));
+  await changeOutlet(tx, `channel/${definition.id}`, () => upsert(tx, values));
 }
 
 async function upsertShared(tx: Queryable, values: unknown[]): Promise<void> {
@@ -241,15 +243,16 @@ async function upsertShared(tx: Queryable, values: unknown[]): Promise<void> {
 async function upsertLimited(tx: Queryable, values: unknown[]): Promise<void> {
   await tx.query(
     `with moved as (delete from channel where id = $1 returning owner)
-     insert into limited_channel (id, definition, sealed_secrets, receiver, owner) values ($1, $2, $3, $4, (select owner from moved))
-     on conflict (id) do update set definition = excluded.definition,
+     insert into limited_channel (id, definition, sealed_secrets, receiver, owner, client, is_assigned)
+     values ($1, $2::jsonb - 'client', $3, $4, (select owner from moved), $2::jsonb ->> 'client', true)
+     on conflict (id) do update set definition = excluded.definition, client = excluded.client, is_assigned = true,
        sealed_secrets = excluded.sealed_secrets, receiver = excluded.receiver, updated_at = $now`,
     values,
   );
 }
 
 export async function deleteChannel(tx: Queryable, id: string): Promise<void> {
-  await changeClient(tx, `channel/${id}`, () =>
+  await changeOutlet(tx, `channel/${id}`, () =>
     tx.query(
       'with limited as (delete from limited_channel where id = $1) delete from channel where id = $1',
       [id],

@@ -38,6 +38,8 @@ export interface StoredMonitor {
   /** The owner that applied it as code, or null. */
   readonly owner: OwnerName | null;
   readonly teams: readonly string[];
+  /** The definition lacks it, so that an edit of its group can change it. */
+  readonly client: string | null;
 }
 
 interface Row extends DefinitionRow {
@@ -58,6 +60,7 @@ interface Row extends DefinitionRow {
   open_anomalies: ShownAnomaly[];
   owner: OwnerName | null;
   teams: string[];
+  client: string | null;
 }
 
 /** SQL on `monitor_state s`: a heartbeat is up until its first deadline, which says nothing about its job. */
@@ -74,7 +77,7 @@ export const UNKNOWN_REASON = `(case when s.verdict = 'unknown' then
 const SELECT = `
   select r.definition, r.regions, r.revision, m.shard, encode(r.check_digest, 'hex') as check_digest,
          r.judgements, r.sealed_secrets, ${ENGINE_STATE} as state, s.verdict, s.last_round_at, i.id as open_incident,
-         f.flapping_since, m.created_at, m.updated_at, m.owner, ${TEAMS},
+         f.flapping_since, m.created_at, m.updated_at, m.owner, m.client, ${TEAMS},
          ${IS_WAITING} is true as is_waiting, ${UNKNOWN_REASON} as unknown_reason,
          case when s.state is null then exists (select from incident where monitor = m.id) end is true as was_reset,
          ${OPEN_ANOMALIES}
@@ -105,13 +108,15 @@ function toStored(row: Row): StoredMonitor {
     openAnomalies: row.open_anomalies,
     owner: row.owner,
     teams: row.teams,
+    client: row.client,
   };
 }
 
 /** The monitor as selectors see it. */
-export const withTeams = ({ definition, teams }: StoredMonitor): Monitor & TeamMonitor => ({
+export const withTeams = ({ definition, teams, client }: StoredMonitor): Monitor & TeamMonitor => ({
   ...definition,
   teams,
+  client,
 });
 
 export async function selectShardMonitors(db: Queryable, shard: number): Promise<StoredMonitor[]> {

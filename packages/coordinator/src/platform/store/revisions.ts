@@ -15,6 +15,7 @@ import { selectShardCount } from './shards.ts';
 import { recordRevisions } from './tenures/index.ts';
 
 export interface NewRevision {
+  /** Its `client` is stored with the monitor, because a monitor can get its first without a revision. */
   readonly definition: Monitor;
   readonly revision: number;
   readonly checkDigest: string;
@@ -44,16 +45,21 @@ export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]
   const revisions = all.map(({ revision }) => revision);
   const shards = await selectShardCount(tx);
   await tx.query(
-    `insert into monitor (id, revision, shard)
-     select * from unnest($1::text[], $2::int[], $3::smallint[])
+    `insert into monitor (id, revision, shard, client)
+     select * from unnest($1::text[], $2::int[], $3::smallint[], $4::text[])
      on conflict (id) do update
        set revision = excluded.revision, shard = excluded.shard, updated_at = $now,
-           deleted_at = null`,
-    [ids, revisions, all.map(({ definition }) => shardOfMonitor(definition, shards))],
+           client = excluded.client, deleted_at = null`,
+    [
+      ids,
+      revisions,
+      all.map(({ definition }) => shardOfMonitor(definition, shards)),
+      all.map(({ definition }) => definition.client ?? null),
+    ],
   );
   await tx.query(
     `insert into monitor_revision (monitor, revision, definition, check_digest, sealed_secrets, judgements, regions)
-     select id, revision, definition::jsonb - 'lenient', decode(digest, 'hex'), secrets::jsonb,
+     select id, revision, definition::jsonb - 'lenient' - 'client', decode(digest, 'hex'), secrets::jsonb,
             string_to_array(judgements, ','), regions::jsonb
        from unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[])
             as r (id, revision, definition, digest, secrets, judgements, regions)`,

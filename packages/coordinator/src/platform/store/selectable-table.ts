@@ -2,21 +2,27 @@
 import type { CheckDefinition, Selectable } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
-export type TeamMonitor = Required<Selectable>;
+export type TeamMonitor = Selectable & Required<Pick<Selectable, 'name' | 'teams'>>;
 
 /** SQL on `monitor m`. */
 export const TEAMS = `coalesce(m.teams, '{}') as teams`;
 
 /** SQL on `monitor m` and `monitor_revision r`: the columns of a `TeamMonitor`. */
 export const SELECTABLE = `m.id, r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
-  coalesce(r.definition -> 'labels', '{}') as labels, ${TEAMS}`;
+  coalesce(r.definition -> 'labels', '{}') as labels, m.client, ${TEAMS}`;
 
-export async function selectSelectable(db: Queryable): Promise<TeamMonitor[]> {
+/** All, or those of `ids`. */
+export async function selectSelectable(
+  db: Queryable,
+  ids: readonly string[] | null = null,
+): Promise<TeamMonitor[]> {
+  if (ids?.length === 0) return [];
   const { rows } = await db.query<TeamMonitor>(
     `select ${SELECTABLE}
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where m.deleted_at is null`,
+      where m.deleted_at is null and ($1::text[] is null or m.id = any($1))`,
+    [ids],
   );
   return rows;
 }

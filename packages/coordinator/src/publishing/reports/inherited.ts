@@ -4,10 +4,9 @@
  */
 import { MAX_MAINTENANCE, MAX_REPORTED, uuid7Time } from '@trustmonitor/protocol';
 import { selectOccurrencesWithin } from '../../history/maintenance/occurrences-table.ts';
-import { isPageKey } from '../../platform/store/clients.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
-import { Tenures, type Part } from '../../platform/store/tenures/index.ts';
+import { Tenures, isGuarded, type Part } from '../../platform/store/tenures/index.ts';
 import { selectIncidentsWithin } from './reports-table.ts';
 
 /** From the move to the end of what the monitor brought along, which is Infinity while it lasts. Null if that is nothing. */
@@ -17,7 +16,7 @@ export async function findInherited(db: Queryable, tenures: Tenures, { monitor, 
   const fromMs = foreign.at(-1)?.toMs;
   const concerned = [...foreign, tenures.at(monitor, reader.asOfMs)];
   // Between pages alone, nothing is withheld.
-  if (fromMs === undefined || concerned.every((one) => one?.clients.every(isPageKey))) return null;
+  if (fromMs === undefined || !concerned.some((one) => one && isGuarded(one))) return null;
   const move = { fromMs, toMs: fromMs + 1 };
   const ends = (
     await selectOccurrencesWithin(

@@ -15,7 +15,6 @@ import {
   PAYLOAD_TYPES,
   TrustMonitorError,
   formatTimestamp,
-  uuid7Time,
   type MaintenanceEvidence,
   type UptimeMaintenance,
 } from '@trustmonitor/protocol';
@@ -30,8 +29,6 @@ import {
 } from '../../history/maintenance/occurrences-table.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import { selectParts } from '../../history/maintenance/parts.ts';
-import { isPageKey } from '../../platform/store/clients.ts';
-import { Tenures } from '../../platform/store/tenures/index.ts';
 
 /**
  * The monitor's announced maintenance in the period, in time order. Throws `evidence.pending` until
@@ -69,7 +66,7 @@ export async function maintenanceOfPeriod(
   return stated;
 }
 
-/** Each occurrence, or in the report of a client only its part with this monitor. */
+/** Each occurrence, or if it has parts, the one with this monitor. */
 export async function chooseAnnouncements(
   db: Queryable,
   monitor: string,
@@ -77,17 +74,13 @@ export async function chooseAnnouncements(
 ): Promise<readonly StoredOccurrence[]> {
   const parts = await selectParts(db, occurrences, monitor);
   if (parts.length === 0) return occurrences;
-  const tenures = await Tenures.read(db, [monitor]);
   const statements = await selectStatements(db, [...occurrences, ...parts]);
   const hasEnd = ({ id }: StoredOccurrence): boolean =>
     statements.some(({ occurrence, step }) => occurrence === id && step === 'end');
   return occurrences.map((whole) => {
     const part = parts.find((one) => one.whole === whole.id);
-    const { clients = [] } = tenures.at(monitor, uuid7Time(whole.id)) ?? {};
     // A coordinator of 0.9.0 ends only the whole.
-    return part === undefined || clients.every(isPageKey) || hasEnd(part) !== hasEnd(whole)
-      ? whole
-      : part;
+    return part === undefined || hasEnd(part) !== hasEnd(whole) ? whole : part;
   });
 }
 

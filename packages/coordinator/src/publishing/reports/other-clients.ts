@@ -1,6 +1,6 @@
 /**
  * Signed files cannot be redacted, so one that would name another client is withheld. This applies to a monitor that has, or
- * has left, an SLA with a selector or a limited channel.
+ * has left, a client, an SLA with a selector or a limited channel.
  */
 import { overlap, parseUptimeStatement, payloadOf, type Span } from '@trustmonitor/evidence';
 import {
@@ -12,11 +12,12 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { selectOccurrencesWithin } from '../../history/maintenance/occurrences-table.ts';
-import { isPageKey } from '../../platform/store/clients.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
 import {
   Tenures,
+  isGuarded,
+  isHandover,
   type Part,
   type Reader,
   type Tenure,
@@ -43,13 +44,9 @@ const REASONS = {
 
 type Reason = keyof typeof REASONS;
 
-const isGuarded = ({ clients }: Tenure): boolean => !clients.every(isPageKey);
-
 function isOfOtherClient(tenures: Tenures, own: Tenure | undefined, other: Tenure | undefined) {
   if (own === undefined || other === undefined || !isGuarded(own)) return false;
-  const lacks = (one: Tenure, { clients }: Tenure) =>
-    clients.some((key) => !one.clients.includes(key));
-  return tenures.isApart(other, own) && lacks(own, other) && lacks(other, own);
+  return isHandover(own, other) && (other.client !== null || tenures.isApart(other, own));
 }
 
 /** When these monitors were composites with a member of another client. Their rules and votes name it. */

@@ -33,7 +33,13 @@ import {
   type ReportedMonitor,
   type StoredReport,
 } from './reports-table.ts';
-import { selectGroupId, selectGroupParts, type Part } from '../../platform/store/tenures/index.ts';
+import { findClientOfGroup, requireAnyClient } from '../../platform/clients/index.ts';
+import {
+  selectClientParts,
+  selectGroupId,
+  selectGroupParts,
+  type Part,
+} from '../../platform/store/tenures/index.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import { compareWithVendor, findVendor } from './vendor.ts';
 import { stopHolding } from '../../platform/store/held-commit.ts';
@@ -41,7 +47,7 @@ import { loadCorrected } from './corrections.ts';
 import { loadUnsigned } from './unsigned.ts';
 
 export interface Selection {
-  /** Null for one monitor. */
+  /** The name of its client or group. Null for one monitor. */
   readonly group: string | null;
   /** Outside a group: the monitor and, after `addVendor`, its vendor. */
   readonly monitors: readonly ReportedMonitor[];
@@ -62,33 +68,55 @@ export const presentationOf = ({
   ...(statusPage !== undefined && { statusPage }),
 });
 
+/** The report of a client's group is that client's. `parts` is null if the choice names no client and no group that exists. */
+async function selectWhole(
+  db: Queryable,
+  { group, client }: { readonly group?: string; readonly client?: string },
+  period: Span,
+) {
+  if (client !== undefined) {
+    const { name } = await requireAnyClient(db, client);
+    return { group: name, parts: await selectClientParts(db, client, period) };
+  }
+  if (group === undefined) return { group, parts: null };
+  const owner = await findClientOfGroup(db, group);
+  if (owner !== null) return { group, parts: await selectClientParts(db, owner.id, period) };
+  const groupId = await selectGroupId(db, group);
+  return { group, parts: groupId === null ? null : await selectGroupParts(db, groupId, period) };
+}
+
 /** Throws `input.invalid`, `not_found` or `input.too_large`. */
 export async function selectionOf(
   db: Queryable,
-  choice: ReportPresentation & { readonly monitor?: string; readonly group?: string },
+  choice: ReportPresentation & {
+    readonly monitor?: string;
+    readonly group?: string;
+    readonly client?: string;
+  },
   period: Span,
   reach: Reach,
 ): Promise<Selection> {
-  const { monitor, group } = choice;
-  if ((monitor === undefined) === (group === undefined)) {
-    throw new TrustMonitorError('input.invalid', 'name either a monitor or a group', {
+  const { monitor } = choice;
+  if ([monitor, choice.group, choice.client].filter((one) => one !== undefined).length !== 1) {
+    throw new TrustMonitorError('input.invalid', 'name either a monitor or a group, or a client', {
       where: '/monitor',
       hint: 'Such as monitor=checkout, or group=Payments.',
     });
   }
-  const groupId = group === undefined ? null : await selectGroupId(db, group);
+  const { group, parts } = await selectWhole(db, choice, period);
   const named =
-    groupId === null
+    parts === null
       ? await selectReportedMonitors(db, monitor === undefined ? [] : [monitor])
-      : await beginAfterInherited(db, await selectGroupParts(db, groupId, period));
+      : await beginAfterInherited(db, parts);
   const own = await reach.among(
     db,
     named.map((one) => one.monitor),
   );
   const monitors = named.filter((one) => own.has(one.monitor));
   if (monitors.length === 0) {
-    const what = group === undefined ? `monitor ${monitor}` : `group ${group}`;
-    if (groupId === null || reach.isLimited)
+    const whole = choice.client === undefined ? `group ${group}` : `client ${choice.client}`;
+    const what = group === undefined ? `monitor ${monitor}` : whole;
+    if (parts === null || reach.isLimited)
       throw new TrustMonitorError('not_found', `there is no ${what}`);
     throw new TrustMonitorError('not_found', `the ${what} had no monitor in that period`, {
       hint: 'It covers each monitor from the time that it joined. Choose a later period, or the report of one monitor.',

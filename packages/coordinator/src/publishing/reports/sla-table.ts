@@ -4,9 +4,17 @@
  */
 import type { Span } from '@trustmonitor/evidence';
 import type { Claim, NamedSla, OwnerName, Sla } from '@trustmonitor/protocol';
+import { withClient } from '../../platform/store/clients-table.ts';
+import { selectOutlets } from '../../platform/store/outlets-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { restOfMonth, startOfMonth } from './period.ts';
-import { changeClient, type Part } from '../../platform/store/tenures/index.ts';
+import {
+  changeOutlet,
+  nameTenure,
+  selectOutletTenures,
+  type Part,
+  type Tenure,
+} from '../../platform/store/tenures/index.ts';
 
 /** Where the monthly reports of an SLA stand. */
 export interface SlaProgress {
@@ -75,7 +83,7 @@ export async function upsertSla(
 /** In order of id. */
 export async function selectNamedSlas(db: Queryable): Promise<StoredNamedSla[]> {
   const { rows } = await db.query<Row<StoredNamedSla>>(
-    `select monitor as key, next_from, error, spec as definition, owner, claim from sla where id is not null order by id`,
+    `select monitor as key, next_from, error, ${withClient('spec')} as definition, owner, claim from sla where id is not null order by id`,
     [],
     { isCacheable: true },
   );
@@ -88,12 +96,13 @@ export async function upsertNamedSla(
   { definition, owner, claim }: Pick<StoredNamedSla, 'definition' | 'owner' | 'claim'>,
   fromMs: number,
 ): Promise<void> {
-  await changeClient(tx, `sla/${definition.id}`, () =>
+  await changeOutlet(tx, `sla/${definition.id}`, () =>
     tx.query(
-      `insert into sla (monitor, id, spec, owner, claim, keeps_results, next_from, definition)
-     values ('slas/' || $1, $1, $2, $3, $4, $5, $6, '{"credits": []}')
+      `insert into sla (monitor, id, spec, owner, claim, keeps_results, next_from, definition, client, is_assigned)
+     values ('slas/' || $1, $1, $2::jsonb - 'client', $3, $4, $5, $6, '{"credits": []}', $2::jsonb ->> 'client', true)
      on conflict (monitor) do update
-       set spec = excluded.spec, owner = excluded.owner, claim = excluded.claim, keeps_results = excluded.keeps_results`,
+       set spec = excluded.spec, owner = excluded.owner, claim = excluded.claim, keeps_results = excluded.keeps_results,
+           client = excluded.client, is_assigned = true`,
       [definition.id, definition, owner, claim, definition.keepResults ?? false, new Date(fromMs)],
     ),
   );
@@ -116,25 +125,27 @@ export async function deleteNamedSla(
   tx: Queryable,
   { key, definition }: StoredNamedSla,
 ): Promise<void> {
-  const ended = await changeClient(tx, `sla/${definition.id}`, () => deleteSla(tx, key));
-  if (ended === null) return;
-  const { email: _email, ...terms } = definition;
+  const [outlet] = await selectOutlets(tx, `sla/${definition.id}`);
+  if (outlet === undefined) return;
+  const covered = await selectOutletTenures(tx, outlet);
+  await changeOutlet(tx, outlet.key, () => deleteSla(tx, key));
+  const { email: _email, client: _client, ...terms } = definition;
+  const lastMs = covered.reduce((latest, one) => Math.max(latest, one.endedAtMs ?? 0), 0);
   await tx.query(
-    `insert into ended_sla
-     select $1::text, $2::jsonb, greatest($now, max(ended_at)) from tenure where $1::text = any(clients)`,
-    [ended, terms],
+    `insert into ended_sla (key, spec, ended_at, tenures) values (gen_random_uuid(), $1, greatest($now, $2), $3)`,
+    [terms, new Date(lastMs), covered.map(nameTenure)],
   );
 }
 
-/** The deleted SLAs among these clients that still existed at that time, the latest first. */
+/** The deleted SLAs that covered the tenure and still existed at that time, the latest first. */
 export async function selectEndedSlas(
   db: Queryable,
-  keys: readonly string[],
+  tenure: Tenure,
   atMs: number,
 ): Promise<NamedSla[]> {
   const { rows } = await db.query<{ spec: NamedSla }>(
-    'select spec from ended_sla where key = any($1::text[]) and ended_at >= $2 order by ended_at desc',
-    [keys, new Date(atMs)],
+    'select spec from ended_sla where $1 = any(tenures) and ended_at >= $2 order by ended_at desc',
+    [nameTenure(tenure), new Date(atMs)],
   );
   return rows.map(({ spec }) => spec);
 }

@@ -6,7 +6,6 @@
 import type { SlaTerms, Span } from '@trustmonitor/evidence';
 import { PPM, TrustMonitorError, type NamedSla } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { isEndedKey } from '../../platform/store/clients.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { Tenures, type Part, type Tenure } from '../../platform/store/tenures/index.ts';
 import { selectRevisionsNumbered } from './history-table.ts';
@@ -112,7 +111,7 @@ export async function foreseeConflict(
 const listCrediting = (slas: readonly StoredNamedSla[], tenure: Tenure | undefined): NamedSla[] =>
   slas
     .map(({ definition }) => definition)
-    .filter(({ id, credits = [] }) => credits.length > 0 && tenure?.clients.includes(`sla/${id}`));
+    .filter(({ id, credits = [] }) => credits.length > 0 && tenure?.outlets.includes(`sla/${id}`));
 
 const listDue = (slas: readonly StoredNamedSla[], tenures: Tenures, part: OwnPart): NamedSla[] =>
   listCrediting(slas, tenures.at(part.monitor, part.period.toMs - 1)).filter(({ timezone }) =>
@@ -124,8 +123,8 @@ async function findEndedSla(
   tenures: Tenures,
   part: OwnPart,
 ): Promise<NamedSla | undefined> {
-  const keys = tenures.at(part.monitor, part.period.toMs - 1)?.clients.filter(isEndedKey) ?? [];
-  const ended = keys.length === 0 ? [] : await selectEndedSlas(db, keys, part.period.toMs);
+  const tenure = tenures.at(part.monitor, part.period.toMs - 1);
+  const ended = tenure === undefined ? [] : await selectEndedSlas(db, tenure, part.period.toMs);
   return ended.find(
     ({ credits = [], timezone }) => credits.length > 0 && isDue(tenures, part, timezone),
   );

@@ -2,7 +2,7 @@
 import { MAX_GROUP_REPORTS, type TrustMonitorError } from '@trustmonitor/protocol';
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectClientParts, type Part } from '../../platform/store/tenures/index.ts';
+import { selectOutletParts, type Part } from '../../platform/store/tenures/index.ts';
 import { beginAfterInherited } from '../reports/inherited.ts';
 import type { StoredNamedSla } from '../reports/sla-table.ts';
 
@@ -11,7 +11,7 @@ export const selectMembers = async (
   db: Queryable,
   { definition, next }: StoredNamedSla,
 ): Promise<Part[]> =>
-  beginAfterInherited(db, await selectClientParts(db, `sla/${definition.id}`, next));
+  beginAfterInherited(db, await selectOutletParts(db, `sla/${definition.id}`, next));
 
 /** Null if one document can hold that many monitors. */
 export function findExcess(count: number): TrustMonitorError | null {

@@ -1,4 +1,5 @@
 /** SLAs with a selector, through the API or in a monitors file. */
+import { assignOutlet } from '../../platform/clients/index.ts';
 import {
   NAMED_SLA_KIND,
   newIdOf,
@@ -34,6 +35,8 @@ export const NAMED_SLAS: Resource<NamedSlaInput, NamedSla, StoredNamedSla> = {
     return { id: id ?? newIdOf(sla.name), ...sla };
   },
   idOf: ({ id }) => id,
+  assign: (tx, item, run) =>
+    assignOutlet(tx, item, { key: `sla/${item.id}`, selectors: [item.selector] }, run),
 
   select: async (db) => new Map((await selectNamedSlas(db)).map((sla) => [sla.definition.id, sla])),
   selectOwned: async (db, owner, beside) =>
@@ -79,9 +82,11 @@ export const NAMED_SLAS: Resource<NamedSlaInput, NamedSla, StoredNamedSla> = {
       ];
       if (before === after) continue;
       requireRights(stored?.definition, definition, run, by);
-      // Another selector mails the reports of other monitors.
-      if (definition.email && !isDeepStrictEqual(stored?.definition.selector, definition.selector))
-        by.requireScope('channels:write');
+      // Another selector or client mails the reports of other monitors.
+      const isAlike = (['selector', 'client'] as const).every((field) =>
+        isDeepStrictEqual(stored?.definition[field], definition[field]),
+      );
+      if (definition.email && !isAlike) by.requireScope('channels:write');
       const owner = ownerAfter(run, NAMED_SLA_KIND, stored?.owner ?? null);
       const claim = await claimSla(tx, run.reach, definition);
       const fromMs = startOfMonthIn(run.nowMs, definition.timezone);

@@ -46,7 +46,7 @@ import { changeDestination, retireDestination } from './destination.ts';
 const HARMLESS: ReadonlySet<string> = new Set([
   ...['id', 'timezone', 'from', 'to', 'cc', 'bcc', 'by', 'chatId', 'threadId', 'roomId', 'device'],
   ...['tag', 'tags', 'labels', 'critical', 'contact', 'clientName', 'mention', 'only', 'wording'],
-  ...['channelId', 'buttons'],
+  ...['channelId', 'buttons', 'client'],
 ]);
 
 /**

@@ -1,4 +1,5 @@
 /** Channels in a monitors file. */
+import { withOwner, assignOutlet } from '../../platform/clients/index.ts';
 import {
   CHANNEL_KIND,
   ROUTING_KIND,
@@ -22,10 +23,18 @@ import { isSensitive, removeChannel, sealChannel, viewOf, writeChannel } from '.
 /** A caller who may only plan sends nothing, and a refusal would tell it whether it has guessed a hidden value. */
 const isUnbound = ({ isAdmin, may }: Run): boolean => isAdmin || !may(CHANNEL_KIND.scopes.write);
 
+/** A client's channel is limited, by default to all of that client's monitors. */
+export const limitToClient = (input: ChannelInput): ChannelInput =>
+  typeof input.client === 'string' ? { only: {}, ...input } : input;
+
 export const CHANNELS: Resource<ChannelInput, ChannelInput, OwnedChannel> = {
   kind: CHANNEL_KIND,
-  prepare: (input) => input,
+  prepare: limitToClient,
   idOf: ({ id }) => id,
+  assign: (tx, item, run) =>
+    item.only === undefined
+      ? Promise.resolve({ item: withOwner(item, null) })
+      : assignOutlet(tx, item, { key: `channel/${item.id}`, selectors: [item.only] }, run),
 
   select: selectChannelsById,
   selectOwned: selectChannelsOwned,

@@ -22,7 +22,7 @@ const CLOSED_PORT = await closedPort();
 const SMALL =
   'body-bytes=2000,apply-bytes=3000,apply-monitors=3,apply-channels=2,apply-slos=2,' +
   'apply-maintenance=2,apply-status-pages=2,apply-rotations=2,apply-personal-channels=2,' +
-  'apply-slas=2,apply-sources=2,source-bytes=2500,source-alerts=2,source-requests=2,' +
+  'apply-clients=2,apply-slas=2,apply-sources=2,source-bytes=2500,source-alerts=2,source-requests=2,' +
   'body-values=150,body-characters=500,public-bytes=900,public-values=50,join-bytes=950,' +
   'form-bytes=980,apply-values=170,source-values=170,' +
   'event-streams=2,checks=3,checks-per-token=2,check-seconds=2,requests=60';
@@ -84,6 +84,7 @@ const USES: Readonly<Record<Exclude<LimitName, 'waiting-requests'>, Use>> = {
   'apply-monitors': (count) => plan({ monitors: many(count, paused) }),
   'apply-channels': (count) => plan({ channels: many(count, channel) }),
   'apply-slos': (count) => plan({ slos: many(count, slo) }),
+  'apply-clients': (count) => plan({ clients: many(count, (i) => ({ name: `C${i}` })) }),
   'apply-slas': (count) => plan({ slas: many(count, (i) => ({ name: `S${i}`, selector: {} })) }),
   'apply-maintenance': (count) => plan({ maintenance: many(count, window) }),
   'apply-status-pages': (count) =>

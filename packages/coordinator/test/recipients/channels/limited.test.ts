@@ -29,7 +29,9 @@ const post = async <T>(path: string, body: object) =>
   (await api.call<T>('POST', path, { body })).body;
 
 test('it covers nothing, and the previous release cannot see it', async () => {
-  expect((await api.get<List<Channel>>('/v1/channels')).data).toEqual([bakery]);
+  expect((await api.get<List<Channel>>('/v1/channels')).data).toEqual([
+    { ...bakery, client: 'bakery' },
+  ]);
   expect((await describeGaps(api)).join()).toContain('there is no channel');
   expect(await sql.count('channel')).toBe(0);
 });
@@ -71,7 +73,7 @@ test('a channel that a rule names is limited only together with that rule, and k
   expect((await api.call('PUT', '/v1/channels/chat', { body: limited })).text).toContain(why);
   expect((await api.call('POST', '/v1/apply', { body: file })).text).toContain(why);
   await callOk(api, 'POST', '/v1/apply', { ...file, routing: { groupInterval: '0s' } });
-  expect(await api.get('/v1/channels/chat')).toEqual(limited);
+  expect(await api.get('/v1/channels/chat')).toEqual({ ...limited, client: 'law' });
   expect(await post('/v1/channels/chat/test', {})).toMatchObject({ state: 'delivered' });
   const { only: _only, ...again } = limited;
   await callOk(api, 'PUT', '/v1/channels/chat', again);
@@ -85,7 +87,11 @@ test('it follows a renamed group, and a move that takes a monitor from it says s
     gaps: [{ summary: 'The limited channel bakery no longer gets shop' }],
   });
   await callOk(api, 'POST', '/v1/bulk', { ...move, renameGroup: true });
-  expect(await api.get('/v1/channels/bakery')).toEqual({ ...bakery, only: { groups: ['Crumb'] } });
+  expect(await api.get('/v1/channels/bakery')).toEqual({
+    ...bakery,
+    client: 'bakery',
+    only: { groups: ['Crumb'] },
+  });
   await callOk(api, 'POST', '/v1/bulk', { ...move, group: 'Bakery', renameGroup: true });
 });
 

@@ -17,7 +17,7 @@ import { outOfReach, reachIn } from '../access/teams.ts';
 import type { ApiContext } from '../context.ts';
 import { isDryRun } from '../dry-run.ts';
 import { etagOfState, requireCondition, requireUnchanged } from '../preconditions.ts';
-import { merged } from '../written.ts';
+import { patchInput } from '../written.ts';
 import { describeSingleRun } from './run.ts';
 import type { Served, Writer } from './served.ts';
 
@@ -94,7 +94,7 @@ export class Operations<Input, Item, Stored extends AnyStored> {
       const stored = this.#require(request, found);
       this.#requireChangeable(request, stored);
       if (served.patch) return served.patch(stored, request.body as Fields);
-      const input = merged(served.kind.written(stored.definition), request.body);
+      const input = patchInput(served.kind.written(stored.definition), request.body);
       return this.#prepare(
         request,
         this.#parser.parse(input, `the ${served.kind.singular}`),

@@ -63,10 +63,11 @@ const PERIOD = {
   ...ReportPresentation.properties,
 };
 
-/** A monitor or a group, and a period. */
+/** A monitor, a group or a client, and a period. */
 export const ReportChoice = Strict({
   monitor: Type.Optional(Slug),
   group: Type.Optional(Type.String({ minLength: 1, maxLength: 200 })),
+  client: Type.Optional(Slug),
   ...PERIOD,
 });
 

@@ -39,7 +39,7 @@ import {
   orderOf,
 } from '../../http/monitor-selection.ts';
 import { limitOf, pageOf } from '../../http/pagination.ts';
-import { merged } from '../../http/written.ts';
+import { patchInput } from '../../http/written.ts';
 import { showMonitor } from './show-monitor.ts';
 import { requireSameId } from '../../../platform/runtime/input-errors.ts';
 import { outOfReach, reachIn } from '../../http/access/teams.ts';
@@ -77,7 +77,7 @@ export function monitorRoutes(app: Router, context: ApiContext): void {
         await readMaintenanceState(database, clock()),
       ),
     etagOf: ({ revision }) => `"${revision}"`,
-    complete: Monitor,
+    complete: Type.Omit(Monitor, ['client'], { additionalProperties: false }),
     config: CHANGES_MONITOR,
     notes: {
       write: 'Pausing it with `enabled: false` closes its open incident.',
@@ -168,7 +168,7 @@ function patched(
   }
   const patch = withFirstNames({ ...others, ...(enabled === undefined ? {} : { enabled }) });
   const spec = writtenMonitor(withoutFormerStatus(definition, patch.expected_status));
-  const input = monitorInputParser.parse(merged(spec, patch), 'the monitor');
+  const input = monitorInputParser.parse(patchInput(spec, patch), 'the monitor');
   requireSameId(input.id, id);
   return prepareMonitor({ ...input, id }, {}, enrolled);
 }

@@ -69,6 +69,7 @@ export function showMonitor(
   const showsPing = takesPings(definition.check) && holds(token, 'monitors:write', stored);
   return {
     ...definition,
+    ...(stored.client !== null && { client: stored.client }),
     spec: specOf(stored, database),
     revision: stored.revision,
     checkDigest: stored.checkDigest,

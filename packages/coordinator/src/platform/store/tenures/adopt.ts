@@ -4,20 +4,18 @@
  * changed hands only where that release noted a move.
  */
 import { lock } from '../advisory-locks.ts';
-import {
-  endKey,
-  listClientsOf,
-  listNamedGroups,
-  selectClients,
-  type Client,
-  type ClientKey,
-} from '../clients.ts';
 import type { Database, Queryable } from '../database.ts';
+import {
+  listNamedGroups,
+  listOutletsOf,
+  selectOutlets,
+  type Outlet,
+  type OutletKey,
+} from '../outlets-table.ts';
 import { SELECTABLE, type TeamMonitor } from '../selectable-table.ts';
 import { epochMs } from '../sql-time.ts';
 import { recordAudiences } from './audiences.ts';
-import { insertEndedGroup, joinGroups } from './groups-table.ts';
-import { settleGroups } from './settle-groups.ts';
+import { endEmptyGroups, insertEndedGroup, joinGroups } from './groups-table.ts';
 import { beginTenure, selectTenures, upsertTenures, type TenureRow } from './tenures-table.ts';
 
 interface NotedMove {
@@ -25,8 +23,8 @@ interface NotedMove {
   readonly atMs: number;
   /** The name of the group that the monitor had before. */
   readonly group: string | null;
-  readonly clients: readonly ClientKey[];
-  readonly losers: readonly ClientKey[];
+  readonly clients: readonly OutletKey[];
+  readonly losers: readonly OutletKey[];
 }
 
 interface Unrecorded extends TeamMonitor {
@@ -36,7 +34,7 @@ interface Unrecorded extends TeamMonitor {
   /** Since its latest tenure began, oldest first. */
   readonly moves: readonly NotedMove[];
   /** The pages that have shown something of it, and until when. */
-  readonly shown: readonly { readonly key: ClientKey; readonly untilMs: number }[];
+  readonly shown: readonly { readonly key: OutletKey; readonly untilMs: number }[];
 }
 
 async function selectUnrecorded(db: Queryable): Promise<Unrecorded[]> {
@@ -68,19 +66,19 @@ async function selectUnrecorded(db: Queryable): Promise<Unrecorded[]> {
 }
 
 interface Today {
-  readonly clients: readonly Client[];
+  readonly outlets: readonly Outlet[];
   readonly findGroupId: (name: string | null) => string | null;
-  /** The key, or its ended form if the client is gone. */
-  readonly keep: (key: ClientKey) => ClientKey;
+  /** The key, or if its outlet is gone, one that no later outlet has. */
+  readonly keep: (key: OutletKey) => OutletKey;
 }
 
-/** Today's group of that name is the one that the monitor left only if a client of both shows it. */
+/** Today's group of that name is the one that the monitor left only if an outlet of both shows it. */
 async function findLeftGroup(tx: Queryable, move: NotedMove, is: Unrecorded, today: Today) {
   const { group } = move;
   if (group === null) return null;
   const isSame =
     group === is.group ||
-    today.clients.some(
+    today.outlets.some(
       (one) => move.losers.includes(one.key) && listNamedGroups(one).includes(group),
     );
   return isSame ? today.findGroupId(group) : insertEndedGroup(tx, group);
@@ -93,9 +91,9 @@ async function adoptMonitor(
   today: Today,
 ): Promise<TenureRow[]> {
   const { id, deletedAtMs } = is;
-  const selecting = listClientsOf(today.clients, is);
+  const selecting = listOutletsOf(today.outlets, is);
   const begin = (revision: number, beganAtMs: number | null) =>
-    beginTenure({ id, revision, beganAtMs, groupId: null });
+    beginTenure({ id, revision, beganAtMs, groupId: null, client: null });
   let open = latest ?? begin(1, null);
   if (open.lastRevision !== null) open = begin(open.lastRevision + 1, is.moves[0]?.atMs ?? is.atMs);
   const rows: TenureRow[] = [];
@@ -107,7 +105,7 @@ async function adoptMonitor(
       groupId: open.groupId ?? (await findLeftGroup(tx, move, is, today)),
       lastRevision: move.revision - 1,
       endedAtMs: move.atMs,
-      clients: [...open.clients, ...clients],
+      outlets: [...open.outlets, ...clients],
     });
     open = begin(move.revision, move.atMs);
   }
@@ -116,7 +114,7 @@ async function adoptMonitor(
   const end = {
     lastRevision: is.revision,
     endedAtMs: deletedAtMs,
-    clients: [...open.clients, ...selecting],
+    outlets: [...open.outlets, ...selecting],
   };
   return [
     ...rows,
@@ -130,15 +128,14 @@ async function adoptMonitor(
 }
 
 async function adoptMonitors(tx: Queryable, monitors: readonly Unrecorded[]): Promise<void> {
-  const clients = await selectClients(tx);
-  const keys = new Map(clients.map(({ key }) => [key, key]));
+  const outlets = await selectOutlets(tx);
   const today: Today = {
-    clients,
+    outlets,
     findGroupId: await joinGroups(
       tx,
       monitors.flatMap((one) => [one, ...one.moves]),
     ),
-    keep: (key) => keys.get(key) ?? keys.set(key, endKey(key)).get(key) ?? key,
+    keep: (key) => (outlets.some((one) => one.key === key) ? key : `${key}/deleted`),
   };
   const stored = await selectTenures(
     tx,
@@ -148,8 +145,8 @@ async function adoptMonitors(tx: Queryable, monitors: readonly Unrecorded[]): Pr
   const rows: TenureRow[] = [];
   for (const one of monitors)
     rows.push(...(await adoptMonitor(tx, one, latest.get(one.id), today)));
-  await upsertTenures(tx, rows);
-  await settleGroups(tx);
+  await upsertTenures(tx, rows, null);
+  await endEmptyGroups(tx);
 }
 
 /** Call it when monitors have their teams. */

@@ -2,11 +2,11 @@
  * Decides, when a status update is written, which other outages of its incident group it explains. Sharing a host does not
  * let the update for one team's or one client's customers reach those of another.
  */
-import { areApart, type Uuid7 } from '@trustmonitor/protocol';
-import { isEndedKey, isPageKey, type ClientKey } from '../clients.ts';
+import { areApart, mayShow, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../database.ts';
+import { isPageKey } from '../outlets-table.ts';
 import { epochMs } from '../sql-time.ts';
-import { Tenures, clampToOutage, type Tenure } from './tenures.ts';
+import { Tenures, clampToOutage, isGuarded, nameTenure, type Tenure } from './tenures.ts';
 
 /** Lists of tenures, as `MONITOR/REVISION`. Null stands for all. */
 export interface Audience {
@@ -15,19 +15,15 @@ export interface Audience {
   readonly dependents: readonly string[] | null;
 }
 
-const keyOf = ({ id, revision }: Tenure): string => `${id}/${revision}`;
-
 export function explains(audience: Audience, tenure: Tenure, isDependent: boolean): boolean {
-  const has = (keys: Audience['outages']): boolean => keys?.includes(keyOf(tenure)) ?? true;
+  const has = (keys: Audience['outages']): boolean => keys?.includes(nameTenure(tenure)) ?? true;
   return has(audience.outages) || (isDependent && has(audience.dependents));
 }
 
-/** A monitor that joins a group after its clients were deleted is theirs, like the monitors that they left there. */
-const listOwners = ({ clients, formerClients }: Tenure): readonly ClientKey[] =>
-  clients.length > 0 ? clients : formerClients.filter(isEndedKey);
-
 const isForAll = (tenures: Tenures, own: Tenure): boolean =>
-  own.teams.length === 0 && (listOwners(own).length === 0 || tenures.isShared(own));
+  own.teams.length === 0 &&
+  own.client === null &&
+  (own.outlets.length === 0 || tenures.isShared(own));
 
 /** The audience among the candidates of an update that is written now, in the tenure `own`. */
 export function decideAudience(
@@ -36,18 +32,17 @@ export function decideAudience(
   candidates: readonly Tenure[],
 ): Audience {
   if (isForAll(tenures, own)) return { outages: null, dependents: null };
-  const owners = listOwners(own);
   const [outages, dependents] = [new Set<string>(), new Set<string>()];
-  for (const other of candidates) {
-    const isApart = tenures.isApart(own, other);
-    const lacking = isApart ? owners.filter((key) => !other.clients.includes(key)) : [];
-    if (lacking.length === 0 && !areApart(own, other)) outages.add(keyOf(other));
+  for (const other of candidates.filter((one) => mayShow(own, one))) {
+    const isApart = own.client === null && tenures.isApart(own, other);
+    const lacking = isApart ? own.outlets.filter((key) => !other.outlets.includes(key)) : [];
+    if (lacking.length === 0 && !areApart(own, other)) outages.add(nameTenure(other));
     // One company may have a page for each product, and post once on what they depend on.
-    else if (lacking.every(isPageKey)) dependents.add(keyOf(other));
+    else if (lacking.every(isPageKey)) dependents.add(nameTenure(other));
   }
   return {
     outages: [...outages],
-    dependents: owners.every(isPageKey) ? null : [...dependents],
+    dependents: isGuarded(own) ? [...dependents] : null,
   };
 }
 

@@ -1,6 +1,6 @@
 /** Groups of monitors. A name leads to at most one group that has not ended. */
-import type { ClientKey } from '../clients.ts';
 import type { Queryable } from '../database.ts';
+import { listNamedGroups, selectOutlets } from '../outlets-table.ts';
 import { epochMs } from '../sql-time.ts';
 
 const IS_EMPTY = (group: string): string =>
@@ -24,26 +24,19 @@ export async function selectGroupEndMs(db: Queryable, id: string): Promise<numbe
   return rows[0]?.atMs ?? null;
 }
 
-export interface Arrival {
-  readonly group: string | null;
-  /** The group that the monitor leaves. */
-  readonly origin?: string | null;
-}
-
 /** Returns the ids by name, and creates the groups that are missing. None can end before the transaction does. */
 export async function joinGroups(
   tx: Queryable,
-  arrivals: readonly Arrival[],
+  arrivals: readonly { readonly group: string | null }[],
 ): Promise<(name: string | null) => string | null> {
-  const origins = new Map(arrivals.map(({ group, origin = null }) => [group, origin]));
-  const names = [...origins.keys()].filter((name) => name !== null).toSorted();
+  const names = [...new Set(arrivals.flatMap(({ group }) => group ?? []))].toSorted();
   const ids = new Map<string | null, string>();
   // A group may end while the lock on it is awaited.
   while (ids.size < names.length) {
     await tx.query(
-      `insert into monitor_group (name, origin) select * from unnest($1::text[], $2::uuid[])
+      `insert into monitor_group (name) select unnest($1::text[])
        on conflict (name) where ended_at is null do nothing`,
-      [names, names.map((name) => origins.get(name))],
+      [names],
     );
     const { rows } = await tx.query<{ id: string; name: string }>(
       'select id, name from monitor_group where name = any($1::text[]) and ended_at is null for key share',
@@ -79,57 +72,13 @@ export async function renameGroup(tx: Queryable, from: string, to: string): Prom
   ]);
 }
 
-/** The names of the groups without a monitor that have not ended. Leaves out those that a monitor is joining. */
-export async function lockEmptyGroups(tx: Queryable): Promise<string[]> {
+/** Ends each group without a monitor, unless an outlet names it alone. Leaves out those that a monitor is joining. */
+export async function endEmptyGroups(tx: Queryable): Promise<void> {
   const { rows } = await tx.query<{ name: string }>(
     `select name from monitor_group g where ended_at is null and ${IS_EMPTY('g.id')} for update skip locked`,
   );
-  return rows.map(({ name }) => name);
-}
-
-/** Removes `key` from the former clients of the group, and adds `former`. */
-export async function updateFormerClients(
-  tx: Queryable,
-  name: string,
-  key: ClientKey,
-  former: ClientKey | null,
-): Promise<void> {
-  await tx.query(
-    `update monitor_group set former_clients = array_remove(array_remove(former_clients, $2) || $3::text, null)
-      where id = ${NAMED} and ($3::text is not null or $2 = any(former_clients))`,
-    [name, key, former],
-  );
-}
-
-/** All monitors that a group had went to a new one. */
-export interface Succession {
-  readonly fromId: string;
-  readonly from: string;
-  readonly toId: string;
-  readonly to: string;
-  /** The clients that have stopped naming the old one. */
-  readonly leavers: readonly ClientKey[];
-}
-
-export async function selectSuccessions(db: Queryable): Promise<Succession[]> {
-  const { rows } = await db.query<Succession>(
-    `select old.id as "fromId", old.name as "from", new.id as "toId", new.name as "to", old.former_clients as leavers
-       from monitor_group new join monitor_group old on old.id = new.origin
-      where new.ended_at is null and old.former_clients <> '{}' and ${IS_EMPTY('old.id')}
-        and not exists (
-          select from tenure t
-           where t.group_id = old.id and t.ended_at >= date_trunc('milliseconds', new.created_at)
-             and not exists (select from tenure where monitor = t.monitor and group_id = new.id and ended_at is null))`,
-  );
-  return rows;
-}
-
-/** The old group takes the name and the tenures of the new one. */
-export async function mergeGroups(tx: Queryable, { fromId, toId, to }: Succession): Promise<void> {
-  await tx.query('delete from monitor_group where id = $1', [toId]);
-  await tx.query('update tenure set group_id = $1 where group_id = $2', [fromId, toId]);
-  await tx.query(
-    `update monitor_group set name = $2, ended_at = null, former_clients = '{}' where id = $1`,
-    [fromId, to],
-  );
+  if (rows.length === 0) return;
+  const named = (await selectOutlets(tx)).map(listNamedGroups);
+  const awaited = new Set(named.filter((names) => names.length === 1).flat());
+  for (const { name } of rows) if (!awaited.has(name)) await endGroup(tx, name);
 }

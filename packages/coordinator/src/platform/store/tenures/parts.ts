@@ -1,9 +1,15 @@
-/** What a group's or an SLA's report covers: each monitor, for the time that it was theirs. */
+/** What a client's, a group's or an SLA's report covers: each monitor, for the time that it was theirs. */
 import type { Span } from '@trustmonitor/evidence';
 import { listWantedTraits } from '@trustmonitor/protocol';
-import { selectClients, selects, type ClientKey } from '../clients.ts';
 import type { Queryable } from '../database.ts';
-import { selectClientTenures, selectGroupTenures, type StoredTenure } from './tenures-table.ts';
+import { selectOutlets, type Outlet, type OutletKey } from '../outlets-table.ts';
+import {
+  selectClientTenures,
+  selectGroupTenures,
+  selectTenuresWith,
+  type StoredTenure,
+} from './tenures-table.ts';
+import { Tenures, type Tenure } from './tenures.ts';
 
 /** The subject of one signed report. A monitor that left and came back has two. */
 export interface Part {
@@ -32,13 +38,8 @@ function cutParts(tenures: readonly StoredTenure[], period: Span): NamedPart[] {
   return parts;
 }
 
-/** A group that had no monitor yet gets those that were created in it since, of which nothing was measured. */
-export async function selectGroupParts(
-  db: Queryable,
-  groupId: string,
-  period: Span,
-): Promise<NamedPart[]> {
-  const tenures = await selectGroupTenures(db, groupId);
+/** Those that had no monitor yet get the ones that were created for them since, of which nothing was measured. */
+function cutOrForesee(tenures: readonly StoredTenure[], period: Span): NamedPart[] {
   const parts = cutParts(tenures, period);
   if (parts.length > 0) return parts;
   return tenures
@@ -46,13 +47,21 @@ export async function selectGroupParts(
     .map(({ id, name, createdAtMs }) => ({ monitor: id, name, createdAtMs, period }));
 }
 
-export async function selectClientParts(db: Queryable, key: ClientKey, period: Span) {
-  const [client] = await selectClients(db, key);
-  const all = await selectClientTenures(db, key, listWantedTraits(client?.selectors ?? []));
-  return cutParts(
-    all.filter((one) =>
-      one.endedAtMs === null ? selects(client, one) : one.clients.includes(key),
-    ),
-    period,
-  );
+export const selectGroupParts = async (db: Queryable, groupId: string, period: Span) =>
+  cutOrForesee(await selectGroupTenures(db, groupId), period);
+
+export const selectClientParts = async (db: Queryable, client: string, period: Span) =>
+  cutOrForesee(await selectClientTenures(db, client), period);
+
+/** The tenures that the outlet covers as it is given, by monitor and then by time. */
+export async function selectOutletTenures(db: Queryable, outlet: Outlet): Promise<Tenure[]> {
+  const found = await selectTenuresWith(db, listWantedTraits(outlet.selectors), outlet.key);
+  const ids = [...new Set(found.map(({ id }) => id))];
+  const tenures = await Tenures.read(db, ids, [outlet]);
+  return ids.flatMap((id) => tenures.list(id)).filter((one) => one.outlets.includes(outlet.key));
+}
+
+export async function selectOutletParts(db: Queryable, key: OutletKey, period: Span) {
+  const [outlet] = await selectOutlets(db, key);
+  return outlet === undefined ? [] : cutParts(await selectOutletTenures(db, outlet), period);
 }

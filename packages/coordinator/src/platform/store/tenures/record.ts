@@ -1,21 +1,28 @@
 /** Begins and ends tenures as monitors are written and deleted. */
-import { isEndedKey, listClientsOf, selectClients } from '../clients.ts';
+import { isSelected, listWantedTraits, type Client } from '@trustmonitor/protocol';
 import type { Queryable } from '../database.ts';
+import { listOutletsOf, selectOutlets, type Outlet } from '../outlets-table.ts';
 import { SELECTABLE, type TeamMonitor } from '../selectable-table.ts';
 import { epochMs } from '../sql-time.ts';
-import { joinGroups } from './groups-table.ts';
-import { settleGroups } from './settle-groups.ts';
-import { beginTenure, selectTenures, upsertTenures, type TenureRow } from './tenures-table.ts';
-import { undoMove } from './undo.ts';
+import { endEmptyGroups, joinGroups } from './groups-table.ts';
+import {
+  beginTenure,
+  selectTenures,
+  selectTenuresWith,
+  updateTenureClients,
+  upsertTenures,
+  type TenureRow,
+} from './tenures-table.ts';
 
 interface Revised extends TeamMonitor {
+  readonly client: string | null;
   readonly revision: number;
   readonly atMs: number;
   /** As of the revision before. Null for the first. */
   readonly before: Pick<TeamMonitor, 'name' | 'group' | 'labels'> | null;
 }
 
-/** Those without a present tenure, or whose group or labels have changed. */
+/** Those without a present tenure, or whose client, group or labels have changed. */
 async function selectRevised(db: Queryable, ids: readonly string[]): Promise<Revised[]> {
   const { rows } = await db.query<Revised>(
     `select ${SELECTABLE}, m.revision, ${epochMs('r.created_at')} as "atMs",
@@ -27,51 +34,69 @@ async function selectRevised(db: Queryable, ids: readonly string[]): Promise<Rev
        left join monitor_revision old on old.monitor = m.id and old.revision = m.revision - 1
       where m.id = any($1::text[])
         and ((r.definition -> 'group', r.definition -> 'labels') is distinct from (old.definition -> 'group', old.definition -> 'labels')
-             or not exists (select from tenure where monitor = m.id and ended_at is null))`,
+             or not exists (select from tenure where monitor = m.id and ended_at is null and client is not distinct from m.client))`,
     [ids],
   );
   return rows;
 }
 
-/** Call it after these monitors have got a new revision, and before they get their new teams. */
+const hadNoClient = (own: readonly TenureRow[]): boolean =>
+  own.every(({ client }) => client === null);
+
+/** The rows to write. `stored` are the monitor's tenures, oldest first. */
+function revise(
+  is: Revised,
+  groupId: string | null,
+  stored: readonly TenureRow[],
+  outlets: readonly Outlet[],
+): TenureRow[] {
+  const { id, revision, atMs, client } = is;
+  const own = hadNoClient(stored) ? stored.map((one) => ({ ...one, client })) : stored;
+  const [past, last] = [own.slice(0, -1), own.at(-1)];
+  const next = beginTenure({ id, revision, groupId, client, beganAtMs: last ? atMs : null });
+  if (last?.endedAtMs !== null) return [...own, next];
+  const was = { ...is, ...is.before, client: stored.at(-1)?.client ?? null };
+  const [had, has] = [listOutletsOf(outlets, was), listOutletsOf(outlets, is)];
+  const isKept = had.every((key) => has.includes(key));
+  const isRelabelled = Object.entries(was.labels).some(
+    ([name, value]) => is.labels[name] !== value,
+  );
+  const isFirstGroup = past.length === 0 && last.groupId === null;
+  const goesOn = groupId === last.groupId ? isKept || !isRelabelled : isKept && isFirstGroup;
+  if (goesOn && client === last.client) return [...past, { ...last, groupId }];
+  const end = { lastRevision: revision - 1, endedAtMs: atMs, formerTeams: is.teams };
+  return [...past, { ...last, ...end, outlets: [...last.outlets, ...had] }, next];
+}
+
+/** Call it after these monitors have got a new revision and their clients, and before they get their new teams. */
 export async function recordRevisions(tx: Queryable, ids: readonly string[]): Promise<void> {
   const revised = await selectRevised(tx, ids);
   if (revised.length === 0) return;
   const known = revised.flatMap(({ id, before }) => (before === null ? [] : id));
   const earlier = known.length === 0 ? [] : await selectTenures(tx, known);
   const byMonitor = Map.groupBy(earlier, ({ id }) => id);
-  const clients = earlier.length === 0 ? [] : await selectClients(tx);
-  const findGroupId = await joinGroups(
+  const outlets = earlier.length === 0 ? [] : await selectOutlets(tx);
+  const findGroupId = await joinGroups(tx, revised);
+  await upsertTenures(
     tx,
-    revised.map(({ id, group }) => ({ group, origin: byMonitor.get(id)?.at(-1)?.groupId ?? null })),
+    revised.flatMap((is) => revise(is, findGroupId(is.group), byMonitor.get(is.id) ?? [], outlets)),
   );
-  const rows: TenureRow[] = [];
-  for (const is of revised) {
-    const [{ id, revision, atMs }, own] = [is, byMonitor.get(is.id) ?? []];
-    const [groupId, last] = [findGroupId(is.group), own.at(-1)];
-    if (last?.endedAtMs === null) {
-      const was = { ...is, ...is.before };
-      const had = listClientsOf(clients, was);
-      const kept = listClientsOf(clients, is);
-      const losers = had.filter((key) => !kept.includes(key));
-      const isRelabelled = Object.entries(was.labels).some(
-        ([label, value]) => is.labels[label] !== value,
-      );
-      // A client that was deleted cannot say by which label it had the monitor.
-      const isLost = isRelabelled && (losers.length > 0 || last.clients.some(isEndedKey));
-      if (groupId === last.groupId && !isLost) continue;
-      const reopened = await undoMove(tx, own, { ...is, groupId, clients: kept });
-      if (reopened !== null) {
-        rows.push(reopened);
-        continue;
-      }
-      const end = { lastRevision: revision - 1, endedAtMs: atMs, formerTeams: is.teams };
-      rows.push({ ...last, ...end, clients: [...last.clients, ...had] });
-    }
-    rows.push(beginTenure({ id, revision, groupId, beganAtMs: last === undefined ? null : atMs }));
-  }
-  await upsertTenures(tx, rows);
-  if (rows.length > 0 && earlier.length > 0) await settleGroups(tx);
+  if (earlier.length > 0) await endEmptyGroups(tx);
+}
+
+/** Gives the client the tenures that its selector matches and that have no client, and the past of those who never had one. */
+export async function takeUnowned(tx: Queryable, { id: client, selector }: Client): Promise<void> {
+  if (selector === undefined) return;
+  const found = await selectTenuresWith(tx, listWantedTraits([selector]), null);
+  const isTaken = (one: (typeof found)[number]) => one.client === null && isSelected(one, selector);
+  const all = await selectTenures(tx, [...new Set(found.filter(isTaken).map(({ id }) => id))]);
+  const taken = [...Map.groupBy(all, ({ id }) => id).values()].flatMap((own) =>
+    hadNoClient(own) ? own.slice(0, own.findLastIndex(isTaken) + 1) : own.filter(isTaken),
+  );
+  await updateTenureClients(
+    tx,
+    taken.map((one) => ({ ...one, client })),
+  );
 }
 
 export interface Deletion {
@@ -83,16 +108,16 @@ export interface Deletion {
 export async function recordDeletions(tx: Queryable, all: readonly Deletion[]): Promise<void> {
   if (all.length === 0) return;
   const deletions = new Map(all.map((one) => [one.id, one]));
-  const [tenures, clients] = [
+  const [tenures, outlets] = [
     await selectTenures(tx, [...deletions.keys()]),
-    await selectClients(tx),
+    await selectOutlets(tx),
   ];
   const rows = tenures.flatMap((one) => {
     const deletion = deletions.get(one.id);
     if (deletion === undefined || one.endedAtMs !== null) return [];
     const end = { lastRevision: deletion.revision, endedAtMs: deletion.atMs };
-    return { ...one, ...end, clients: [...one.clients, ...listClientsOf(clients, one)] };
+    return { ...one, ...end, outlets: [...one.outlets, ...listOutletsOf(outlets, one)] };
   });
   await upsertTenures(tx, rows);
-  await settleGroups(tx);
+  await endEmptyGroups(tx);
 }

@@ -1,6 +1,7 @@
 /** The stored tenures of monitors. */
-import type { ClientKey } from '../clients.ts';
+import { IS_CURRENT } from '../clients-table.ts';
 import type { Queryable } from '../database.ts';
+import type { OutletKey } from '../outlets-table.ts';
 import type { TeamMonitor } from '../selectable-table.ts';
 import { dateOf, epochMs } from '../sql-time.ts';
 import { hasTrait } from '../traits.ts';
@@ -14,36 +15,38 @@ export interface TenureRow {
   /** Null for a monitor's first. */
   readonly beganAtMs: number | null;
   readonly endedAtMs: number | null;
-  /** Until it ends, only those that were deleted. */
-  readonly clients: readonly ClientKey[];
+  readonly client: string | null;
+  /** Those that selected the monitor when it ended. Their column is `clients`. */
+  readonly outlets: readonly OutletKey[];
   /** The pages that stopped selecting the monitor. */
-  readonly dropped: readonly ClientKey[];
+  readonly dropped: readonly OutletKey[];
   /** The monitor's teams, if it ended with a move. */
   readonly formerTeams: readonly string[] | null;
 }
 
 /** With the monitor as it was at the end, or is today. `group` is that group's present name, or null if it has ended. */
-export interface StoredTenure extends TenureRow, TeamMonitor {
+export interface StoredTenure extends TenureRow, Omit<TeamMonitor, 'client'> {
   readonly createdAtMs: number;
-  /** The monitor has another group or other labels today. */
+  /** The monitor has had another client, group or labels since. */
   readonly isHandedOn: boolean;
-  /** The clients that have stopped naming its group. */
-  readonly formerClients: readonly ClientKey[];
+  readonly hasClientEnded: boolean;
 }
 
 /** Each monitor's oldest first. The condition is on `tenure t`, `monitor m` and its `monitor_revision r`. */
 async function selectWhere(db: Queryable, condition: string, values: unknown[]) {
   const { rows } = await db.query<StoredTenure>(
-    `select m.id, t.revision, t.last_revision as "lastRevision", t.group_id as "groupId", t.clients, t.dropped,
+    `select m.id, t.revision, t.last_revision as "lastRevision", t.group_id as "groupId", t.client,
+            t.clients as outlets, t.dropped,
             ${epochMs('t.began_at')} as "beganAtMs", ${epochMs('t.ended_at')} as "endedAtMs",
             ${epochMs('m.created_at')} as "createdAtMs", t.teams as "formerTeams",
             r.definition ->> 'name' as name, case when g.ended_at is null then g.name end as "group",
             coalesce(r.definition -> 'labels', '{}') as labels, coalesce(t.teams, m.teams, '{}') as teams,
-            coalesce(g.former_clients, '{}') as "formerClients",
+            t.ended_at is not null and exists (select from client c where id = t.client and not ${IS_CURRENT}) as "hasClientEnded",
             t.ended_at is not null and exists (
               select from tenure later join monitor_revision first using (monitor, revision)
                where monitor = m.id and revision > t.revision
-                 and (later.group_id, first.definition -> 'labels') is distinct from (t.group_id, r.definition -> 'labels')
+                 and (later.client, later.group_id, first.definition -> 'labels') is distinct from (t.client, t.group_id, r.definition -> 'labels')
+                 and (later.client = t.client) is not true
             ) as "isHandedOn"
        from tenure t
        join monitor m on m.id = t.monitor
@@ -70,15 +73,27 @@ export const selectMovedTenures = (db: Queryable, ids: readonly string[]) =>
 export const selectGroupTenures = (db: Queryable, groupId: string) =>
   selectWhere(db, 't.group_id = $1', [groupId]);
 
-/** Those that name the client, and at least all that have one of the traits. */
-export const selectClientTenures = (db: Queryable, key: ClientKey, traits: readonly string[]) =>
+export const selectClientTenures = (db: Queryable, client: string) =>
+  selectWhere(db, 't.client = $1', [client]);
+
+/** Those that name the outlet, and at least all that have one of the traits. */
+export const selectTenuresWith = (
+  db: Queryable,
+  traits: readonly string[],
+  key: OutletKey | null,
+) =>
   selectWhere(
     db,
     `$1 = any(t.clients || t.dropped) or g.name = any($2::text[]) or ${hasTrait('$2')}`,
     [key, traits],
   );
 
-export async function upsertTenures(tx: Queryable, all: readonly TenureRow[]): Promise<void> {
+/** With `isAssigned` null, the clients of new ones are still to be worked out. */
+export async function upsertTenures(
+  tx: Queryable,
+  all: readonly TenureRow[],
+  isAssigned: true | null = true,
+): Promise<void> {
   if (all.length === 0) return;
   const rows = all.map((one) => ({
     monitor: one.id,
@@ -87,7 +102,9 @@ export async function upsertTenures(tx: Queryable, all: readonly TenureRow[]): P
     group_id: one.groupId,
     began_at: dateOf(one.beganAtMs),
     ended_at: dateOf(one.endedAtMs),
-    clients: [...new Set(one.clients)],
+    client: one.client,
+    is_assigned: isAssigned,
+    clients: [...new Set(one.outlets)],
     dropped: [...new Set(one.dropped)],
     teams: one.formerTeams,
   }));
@@ -95,30 +112,53 @@ export async function upsertTenures(tx: Queryable, all: readonly TenureRow[]): P
     `insert into tenure select * from json_populate_recordset(null::tenure, $1)
      on conflict (monitor, revision) do update
        set last_revision = excluded.last_revision, group_id = excluded.group_id, ended_at = excluded.ended_at,
-           clients = excluded.clients, dropped = excluded.dropped, teams = excluded.teams`,
+           client = excluded.client, clients = excluded.clients, dropped = excluded.dropped, teams = excluded.teams`,
     [JSON.stringify(rows)],
   );
 }
 
-/** Changes nothing else, so it cannot undo the end that another transaction has given one of them. */
+type Identity = Pick<TenureRow, 'id' | 'revision'>;
+
+/** The monitor of a present tenure gets its client too. */
 export async function updateTenureClients(
   tx: Queryable,
-  key: ClientKey,
-  all: readonly (Pick<TenureRow, 'id' | 'revision'> &
-    Record<'client' | 'dropped', ClientKey | null>)[],
+  all: readonly (Identity & Pick<TenureRow, 'client'>)[],
 ): Promise<void> {
   if (all.length === 0) return;
   await tx.query(
-    `update tenure t set clients = array_remove(array_remove(t.clients, $1) || new.client, null),
-                         dropped = array_remove(array_remove(t.dropped, $1) || new.dropped, null)
-       from json_to_recordset($2) as new (id text, revision integer, client text, dropped text)
-      where (t.monitor, t.revision) = (new.id, new.revision)`,
-    [key, JSON.stringify(all)],
+    `with assigned as (
+       update tenure t set client = new.client, is_assigned = true
+         from json_to_recordset($1) as new (id text, revision integer, client text)
+        where (t.monitor, t.revision) = (new.id, new.revision) returning t.*)
+     update monitor m set client = t.client from assigned t
+      where m.id = t.monitor and coalesce(t.last_revision, m.revision) = m.revision and m.client is distinct from t.client`,
+    [JSON.stringify(all.map(({ id, revision, client }) => ({ id, revision, client })))],
+  );
+}
+
+export async function addDropped(
+  tx: Queryable,
+  key: OutletKey,
+  all: readonly Identity[],
+): Promise<void> {
+  if (all.length === 0) return;
+  await tx.query(
+    `update tenure t set dropped = array_remove(t.dropped, $1) || $1::text
+       from unnest($2::text[], $3::int[]) as shown (id, revision) where (t.monitor, t.revision) = (shown.id, shown.revision)`,
+    [key, all.map(({ id }) => id), all.map(({ revision }) => revision)],
+  );
+}
+
+export async function forgetOutlet(tx: Queryable, key: OutletKey): Promise<void> {
+  await tx.query(
+    `update tenure set clients = array_remove(clients, $1), dropped = array_remove(dropped, $1)
+      where $1 = any(clients || dropped)`,
+    [key],
   );
 }
 
 export const beginTenure = (
-  start: Pick<TenureRow, 'id' | 'revision' | 'groupId' | 'beganAtMs'>,
+  start: Pick<TenureRow, 'id' | 'revision' | 'groupId' | 'beganAtMs' | 'client'>,
 ): TenureRow => ({
   id: start.id,
   revision: start.revision,
@@ -126,7 +166,8 @@ export const beginTenure = (
   beganAtMs: start.beganAtMs,
   lastRevision: null,
   endedAtMs: null,
-  clients: [],
+  client: start.client,
+  outlets: [],
   dropped: [],
   formerTeams: null,
 });

@@ -1,16 +1,17 @@
-/** Reads whose a monitor was, and when. What happened and what was written in a tenure stays with its clients. */
+/** Reads whose a monitor was, and when. What happened and what was written in a tenure stays with its client. */
 import type { Span } from '@trustmonitor/evidence';
+import { mayShow } from '@trustmonitor/protocol';
+import type { Queryable } from '../database.ts';
 import {
   isPageKey,
-  listClientsOf,
-  selectClients,
-  type Client,
-  type ClientKey,
-} from '../clients.ts';
-import type { Queryable } from '../database.ts';
+  listOutletsOf,
+  selectOutlets,
+  type Outlet,
+  type OutletKey,
+} from '../outlets-table.ts';
 import { selectMovedTenures, selectTenures, type StoredTenure } from './tenures-table.ts';
 
-/** A monitor's tenures follow each other from -Infinity to Infinity. `clients` include those that select the present one. */
+/** A monitor's tenures follow each other from -Infinity to Infinity. `outlets` are all that cover it. */
 export type Tenure = StoredTenure & Span;
 
 /** A status page, or the reader of a report who had its monitor at that time, and in a group's report since `fromMs`. */
@@ -27,35 +28,71 @@ export const clampToOutage = (
 const isAmong = (some: readonly string[], all: readonly string[]): boolean =>
   some.every((key) => all.includes(key));
 
-/** Whether a move took a monitor from one client and gave it to another. */
-export const isHandover = (had: readonly string[], has: readonly string[]): boolean =>
-  !isAmong(had, has) && !isAmong(has, had);
+type Holding = Pick<Tenure, 'client'> & { readonly outlets: readonly string[] };
+
+/** Whether a move took a monitor from one audience and gave it to another. */
+export const isHandover = (had: Holding, has: Holding): boolean =>
+  had.client !== null && has.client !== null
+    ? had.client !== has.client
+    : !isAmong(had.outlets, has.outlets) && !isAmong(has.outlets, had.outlets);
+
+/** Whether its signed files go to outsiders. One company may have a page for each product, so a page alone does not count. */
+export const isGuarded = ({ client, outlets }: Tenure): boolean =>
+  client !== null || !outlets.every(isPageKey);
+
+export const nameTenure = ({ id, revision }: Tenure): string => `${id}/${revision}`;
+
+/**
+ * An outlet that was set up after a tenure's end covers it too, if it selects the monitor as it was. The id and name of a
+ * monitor that was handed on do not count, nor do the labels that it had under a client who has left.
+ */
+function listOutlets(all: ReadonlyMap<OutletKey, Outlet>, tenure: StoredTenure, next?: Tenure) {
+  const recorded = tenure.outlets.filter((key) => mayShow(all.get(key) ?? {}, tenure));
+  const selecting = listOutletsOf([...all.values()], {
+    ...tenure,
+    ...(tenure.isHandedOn && { id: '', name: '' }),
+    ...(tenure.hasClientEnded && { labels: {} }),
+  });
+  // What a monitor has brought to its first client is covered like its time with that client.
+  const isOwn = (key: OutletKey): boolean => all.get(key)?.client === tenure.client;
+  const isBrought = tenure.client !== null && !recorded.some(isOwn);
+  const later = isBrought ? (next?.outlets.filter(isOwn) ?? []) : [];
+  return [...new Set([...recorded, ...selecting, ...later])];
+}
 
 export class Tenures {
   readonly #byMonitor = new Map<string, Tenure[]>();
-  readonly #keys: ReadonlySet<ClientKey>;
-  /** The labels by which clients are selected. */
+  readonly #outlets: ReadonlyMap<OutletKey, Outlet>;
+  /** The labels by which outlets select. */
   readonly #labels: readonly string[];
 
-  private constructor(all: readonly StoredTenure[], clients: readonly Client[]) {
-    for (const [i, one] of all.entries()) {
-      const [own, next] = [this.#byMonitor.get(one.id) ?? [], all[i + 1]];
-      own.push({
-        ...one,
-        clients: [...one.clients, ...(one.endedAtMs === null ? listClientsOf(clients, one) : [])],
-        fromMs: own.at(-1)?.toMs ?? -Infinity,
-        toMs: (next?.id === one.id ? next.beganAtMs : null) ?? Infinity,
-      });
-      this.#byMonitor.set(one.id, own);
+  private constructor(all: readonly StoredTenure[], outlets: readonly Outlet[]) {
+    this.#outlets = new Map(outlets.map((one) => [one.key, one]));
+    for (const [id, stored] of Map.groupBy(all, (one) => one.id)) {
+      const own: Tenure[] = [];
+      for (const one of stored.toReversed()) {
+        const [next] = own;
+        own.unshift({
+          ...one,
+          outlets: listOutlets(this.#outlets, one, next),
+          fromMs: one === stored[0] ? -Infinity : (one.beganAtMs ?? Infinity),
+          toMs: next?.fromMs ?? Infinity,
+        });
+      }
+      this.#byMonitor.set(id, own);
     }
-    const selectors = clients.flatMap((client) => client.selectors);
-    this.#keys = new Set(clients.map(({ key }) => key));
+    const selectors = outlets.flatMap((outlet) => outlet.selectors);
     this.#labels = [...new Set(selectors.flatMap(({ labels = {} }) => Object.keys(labels)))];
   }
 
-  /** Of these monitors, also if they are deleted. Null reads all. */
-  static async read(db: Queryable, ids: readonly string[] | null): Promise<Tenures> {
-    return Tenures.#complete(db, ids?.length === 0 ? [] : await selectTenures(db, ids));
+  /** Of these monitors, also if they are deleted. Null reads all. `outlets` stand in for the stored ones. */
+  static async read(
+    db: Queryable,
+    ids: readonly string[] | null,
+    outlets?: readonly Outlet[],
+  ): Promise<Tenures> {
+    const all = ids?.length === 0 ? [] : await selectTenures(db, ids);
+    return outlets === undefined ? Tenures.#complete(db, all) : new Tenures(all, outlets);
   }
 
   /** Only of those that have moved or are deleted. That is enough to tell what is foreign, and usually takes one statement. */
@@ -64,7 +101,7 @@ export class Tenures {
   }
 
   static async #complete(db: Queryable, all: readonly StoredTenure[]): Promise<Tenures> {
-    return new Tenures(all, all.length === 0 ? [] : await selectClients(db));
+    return new Tenures(all, all.length === 0 ? [] : await selectOutlets(db));
   }
 
   /** Oldest first. */
@@ -72,8 +109,12 @@ export class Tenures {
     return this.#byMonitor.get(id) ?? [];
   }
 
+  listAll(): Tenure[] {
+    return [...this.#byMonitor.values()].flat();
+  }
+
   listPresent(): Tenure[] {
-    return [...this.#byMonitor.values()].flat().filter(({ endedAtMs }) => endedAtMs === null);
+    return this.listAll().filter(({ endedAtMs }) => endedAtMs === null);
   }
 
   /** Infinity gives the latest. */
@@ -103,17 +144,17 @@ export class Tenures {
 
   /** When the monitor first left a client that it had at that time, for one that it did not have. Null if it has not. */
   findHandoverMs(id: string, atMs: number): number | null {
-    const { clients = [] } = this.at(id, atMs) ?? {};
-    const next = this.list(id).find((one) => one.fromMs > atMs && isHandover(clients, one.clients));
+    const own = this.at(id, atMs);
+    const next = own && this.list(id).find((one) => one.fromMs > atMs && isHandover(own, one));
     return next?.fromMs ?? null;
   }
 
-  /** Whether a monitor is in no group, and has no label by which clients are selected. */
+  /** Whether a monitor is in no group, and has no label by which outlets select. */
   isShared({ groupId, labels }: Tenure): boolean {
     return groupId === null && !this.#labels.some((label) => Object.hasOwn(labels, label));
   }
 
-  /** Whether `one` is of another group than `other`, or differs in a label by which clients are selected. */
+  /** Whether `one` is of another group than `other`, or differs in a label by which outlets select. */
   isApart(one: Tenure, other: Tenure): boolean {
     const differs = (label: string): boolean =>
       [one, other].every(({ labels }) => Object.hasOwn(labels, label)) &&
@@ -122,24 +163,32 @@ export class Tenures {
   }
 
   #belongsTo(reader: Reader, tenure: Tenure): boolean {
-    if ('page' in reader) {
-      const key: ClientKey = `status_page/${reader.page}`;
-      if (this.#keys.has(key)) return tenure.clients.includes(key) || tenure.dropped.includes(key);
-      // The preview of a page that is not saved.
-      return tenure.groupId === this.at(tenure.id, Infinity)?.groupId;
-    }
+    if ('page' in reader) return this.#isOnPage(reader.page, tenure);
     const { asOfMs, fromMs } = reader;
     const own = this.at(tenure.id, asOfMs) ?? tenure;
     if (tenure.fromMs > asOfMs) return false;
     if (tenure === own || tenure.toMs > (fromMs ?? Infinity)) return true;
+    if (tenure.client !== null || own.client !== null) return tenure.client === own.client;
     const [noneLeft, noneCame] = [
-      isAmong(tenure.clients, own.clients),
-      isAmong(own.clients, tenure.clients),
+      isAmong(tenure.outlets, own.outlets),
+      isAmong(own.outlets, tenure.outlets),
     ];
     if (tenure.groupId === own.groupId) return noneLeft || noneCame;
     // A page that shows several groups does not make them one in a group's report.
     return (
-      noneLeft && noneCame && own.clients.some((key) => fromMs === undefined || !isPageKey(key))
+      noneLeft && noneCame && own.outlets.some((key) => fromMs === undefined || !isPageKey(key))
     );
+  }
+
+  #isOnPage(page: string, tenure: Tenure): boolean {
+    const key: OutletKey = `status_page/${page}`;
+    const outlet = this.#outlets.get(key);
+    if (outlet === undefined) {
+      // The preview of a page that is not saved.
+      const { client = null, groupId } = this.at(tenure.id, Infinity) ?? {};
+      return tenure.client === client && (client !== null || tenure.groupId === groupId);
+    }
+    if (outlet.client !== null) return mayShow(outlet, tenure);
+    return tenure.outlets.includes(key) || tenure.dropped.includes(key);
   }
 }

@@ -77,7 +77,7 @@ export async function listOwnPages(db: Queryable, id: string, reader: ReportRead
   if (own === undefined) return { pages: [], others: [] };
   const foreign = tenures.listForeign(reader, id, { fromMs: 0, toMs: Infinity });
   const all = (await selectPageRules(db)).map((page) => page.id);
-  const shows = (page: string, { clients } = own) => clients.includes(`status_page/${page}`);
+  const shows = (page: string, { outlets } = own) => outlets.includes(`status_page/${page}`);
   return {
     pages: all.filter((page) => own.groupId === null || shows(page)),
     others: all.filter((page) => !shows(page) && foreign.some((one) => shows(page, one))),

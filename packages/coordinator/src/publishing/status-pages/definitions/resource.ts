@@ -1,5 +1,11 @@
 /** Status pages in a monitors file. */
-import { STATUS_PAGE_KIND, type FieldError, type StatusPage } from '@trustmonitor/protocol';
+import { assignOutlet } from '../../../platform/clients/index.ts';
+import {
+  listSelectors,
+  STATUS_PAGE_KIND,
+  type FieldError,
+  type StatusPage,
+} from '@trustmonitor/protocol';
 import type { Resource } from '../../../platform/resources/index.ts';
 import { lockById } from '../../../platform/store/advisory-locks.ts';
 import { invalidInput } from '../../../platform/runtime/input-errors.ts';
@@ -23,6 +29,13 @@ export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
     return page;
   },
   idOf: ({ id }) => id,
+  assign: (tx, item, run) =>
+    assignOutlet(
+      tx,
+      item,
+      { key: `status_page/${item.id}`, selectors: listSelectors(STATUS_PAGE_KIND, item) },
+      run,
+    ),
 
   select: selectPagesById,
   selectOwned: selectPagesOwned,

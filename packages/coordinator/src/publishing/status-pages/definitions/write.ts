@@ -5,7 +5,7 @@ import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { digestOfState } from '../../../platform/runtime/state-digest.ts';
 import { lockById } from '../../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../../platform/store/audit.ts';
-import { changeClient } from '../../../platform/store/tenures/index.ts';
+import { changeOutlet } from '../../../platform/store/tenures/index.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { digestOfPassword, isPrivate } from './passwords.ts';
 import {
@@ -35,7 +35,7 @@ export async function writePage(
   await requireEmailChannel(tx, page.updates?.channel, '/updates/channel');
   const [before, after] = [stored && digestOfState(stored.page), digestOfState(page)];
   if (before === after && isSameAccess(held, stored)) return page;
-  await changeClient(tx, `status_page/${page.id}`, async () => {
+  await changeOutlet(tx, `status_page/${page.id}`, async () => {
     await upsertStatusPage(tx, page, passwordDigest);
     await updateClaim(tx, 'status_page', page.id, claim);
   });
@@ -58,7 +58,7 @@ export const endsSubscriptions = (held: Held, stored: Held | null): boolean =>
 /** `stored` must be locked. */
 export async function removePage(tx: Queryable, stored: Held, actor: Actor): Promise<void> {
   const { id } = stored.page;
-  await changeClient(tx, `status_page/${id}`, () => deleteStatusPage(tx, id));
+  await changeOutlet(tx, `status_page/${id}`, () => deleteStatusPage(tx, id));
   const detail = auditedFields(STATUS_PAGE_KIND, viewOf(stored), null);
   const before = digestOfState(stored.page);
   await insertAudit(tx, { actor, action: 'status_page.deleted', subject: id, detail, before });

@@ -2,6 +2,7 @@
 import {
   confine,
   isWithinClaim,
+  mayShow,
   type OwnerName,
   type StatusPage,
   type UnsignedPart,
@@ -12,6 +13,7 @@ import {
   type CompositeRule,
 } from '@trustmonitor/protocol';
 import type { Regional } from '@trustmonitor/quorum';
+import { withClient } from '../../../platform/store/clients-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { SHOWN_VERDICT } from '../../../platform/store/monitors.ts';
 import { groupKey, withMembers } from './groups-table.ts';
@@ -20,6 +22,8 @@ import { SELECTABLE } from '../../../platform/store/selectable-table.ts';
 import { selectClaimed } from '../../../platform/teams/index.ts';
 import { COMPOSITE_RULE, IS_COMPOSITE } from '../../../platform/store/check-columns.ts';
 import { COMPOSITE_IDS } from '../../../platform/store/composite-rules.ts';
+
+const PAGE = withClient('definition');
 
 export interface StoredPage {
   readonly page: StatusPage;
@@ -31,7 +35,7 @@ export interface StoredPage {
 
 export async function selectStatusPage(db: Queryable, id: string): Promise<StoredPage | null> {
   const { rows } = await db.query<StoredPage>(
-    `select definition as page, password_digest as "passwordDigest", updated_at::text as version, claim
+    `select ${PAGE} as page, password_digest as "passwordDigest", updated_at::text as version, claim
        from status_page where id = $1`,
     [id],
   );
@@ -50,7 +54,7 @@ export async function selectChangedPages(
 ): Promise<{ readonly id: string; readonly changed: KnownPage | null }[]> {
   const { rows } = await db.query<{ id: string; changed: KnownPage | null }>(
     `select id, case when stamp <> all ($1::text[]) then json_build_object(
-              'page', definition, 'passwordDigest', password_digest, 'version', updated_at::text,
+              'page', ${PAGE}, 'passwordDigest', password_digest, 'version', updated_at::text,
               'claim', claim, 'stamp', stamp) end as changed
        from (select *, concat_ws(' ', id, xmin, updated_at) as stamp from status_page) as page order by id`,
     [stamps],
@@ -71,7 +75,7 @@ export async function selectPagesById(
   ids: readonly string[],
 ): Promise<Map<string, OwnedPage>> {
   const { rows } = await db.query<OwnedPage>(
-    `select definition, password_digest as "passwordDigest", owner, claim
+    `select ${PAGE} as definition, password_digest as "passwordDigest", owner, claim
        from status_page where id = any($1::text[])`,
     [ids],
   );
@@ -120,11 +124,13 @@ export async function selectPageDomains(db: Queryable): Promise<PageDomain[]> {
   return rows;
 }
 
-/** For matching only: its groups select within its teams. */
+/** For matching only: its groups select within its teams and its client. */
 export const confinePage = (page: StatusPage, claim: Claim | null): StatusPage => ({
   ...page,
   groups: page.groups.map((group) =>
-    group.select === undefined ? group : { ...group, select: confine(group.select, claim) },
+    group.select === undefined
+      ? group
+      : { ...group, select: confine(group.select, claim, page.client) },
   ),
 });
 
@@ -133,7 +139,7 @@ type ClaimedPage = Pick<OwnedPage, 'definition' | 'claim'>;
 /** All pages without their logos and CSS, by id. */
 export async function selectClaimedPages(db: Queryable): Promise<ClaimedPage[]> {
   const { rows } = await db.query<ClaimedPage>(
-    `select definition - 'logo' - 'darkLogo' - 'css' as definition, claim from status_page order by id`,
+    `select ${withClient(`definition - 'logo' - 'darkLogo' - 'css'`)} as definition, claim from status_page order by id`,
   );
   return rows;
 }
@@ -151,7 +157,7 @@ export async function selectStatusPages(
   among: readonly string[] | null = null,
 ): Promise<StatusPage[]> {
   const { rows } = await db.query<{ definition: StatusPage }>(
-    `select definition from status_page
+    `select ${PAGE} as definition from status_page
       where id > $1 and ($3::text is null or owner = $3) and ($4::text[] is null or id = any($4))
       order by id limit $2`,
     [after, limit, owner, among],
@@ -165,8 +171,9 @@ export async function upsertStatusPage(
   passwordDigest: string | null,
 ): Promise<void> {
   await tx.query(
-    `insert into status_page (id, definition, password_digest) values ($1, $2, $3)
-     on conflict (id) do update set definition = excluded.definition,
+    `insert into status_page (id, definition, password_digest, client, is_assigned)
+     values ($1, $2::jsonb - 'client', $3, $2::jsonb ->> 'client', true)
+     on conflict (id) do update set definition = excluded.definition, client = excluded.client, is_assigned = true,
        password_digest = excluded.password_digest, updated_at = $now`,
     [page.id, page, passwordDigest],
   );
@@ -183,6 +190,7 @@ export interface PublicMonitor {
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
   readonly teams?: readonly string[];
+  readonly client?: string | null;
   /** Null before the first verdict. */
   readonly verdict: Verdict | null;
   readonly createdAt: Date;
@@ -197,10 +205,10 @@ export interface PublicMonitor {
   readonly rule?: CompositeRule | null;
 }
 
-/** The monitors of the page's teams that are active, or retired since it was created, by name. Composites are always among them. */
+/** The monitors of the page's teams and client that are active, or retired since it was created, by name. Composites are always among them. */
 export async function selectPublicMonitors(
   db: Queryable,
-  page: string,
+  page: Pick<StatusPage, 'id' | 'client'>,
   among: readonly string[] | null = null,
 ): Promise<PublicMonitor[]> {
   const { rows } = await db.query<PublicMonitor>(
@@ -217,10 +225,10 @@ export async function selectPublicMonitors(
         and (m.deleted_at is null and ((r.definition ->> 'enabled')::boolean or ${IS_COMPOSITE})
              or coalesce(m.deleted_at, r.created_at) > (select created_at from status_page where id = $1))
       order by r.definition ->> 'name', m.id`,
-    [page, among],
+    [page.id, among],
   );
-  const [owned] = await selectClaimed(db, 'status_page', page);
-  return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim));
+  const [owned] = await selectClaimed(db, 'status_page', page.id);
+  return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim) && mayShow(page, monitor));
 }
 
 /** The monitors in the groups of open incidents, measured or declared. */

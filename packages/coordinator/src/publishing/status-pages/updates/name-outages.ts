@@ -39,7 +39,7 @@ export async function groupNamed(
 }
 
 async function requireShown(tx: Queryable, page: StatusPage, named: Named): Promise<void> {
-  const monitors = selectedFor(page, await selectPublicMonitors(tx, page.id)).flat();
+  const monitors = selectedFor(page, await selectPublicMonitors(tx, page)).flat();
   const shown = new Set(monitors.map(({ id }) => id));
   for (const [i, id] of named.after.entries()) {
     if (named.before.includes(id)) continue;

@@ -5,7 +5,7 @@ import { selectPublicMonitors } from '../tables/status-pages-table.ts';
 import { componentsOf } from './rows.ts';
 
 export async function readComponents(db: Queryable, page: StatusPage): Promise<PageComponent[]> {
-  const groups = componentsOf(page, await selectPublicMonitors(db, page.id));
+  const groups = componentsOf(page, await selectPublicMonitors(db, page));
   return groups.flatMap((components, i) =>
     components.map(({ id, name, monitor }) => ({
       id,

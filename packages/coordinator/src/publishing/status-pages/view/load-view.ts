@@ -19,7 +19,7 @@ import type { PublicWindow } from './parts.ts';
 import type { PageView } from './view.ts';
 import { selectPublished, upsertPublished } from '../tables/published-table.ts';
 import { findPublicPasts, listNewlyPublished } from './public-past.ts';
-import { keepOwnIncidents } from './own-past.ts';
+import { keepEverOwn, keepOwnIncidents } from './own-past.ts';
 
 const MAX_INCIDENTS = 500;
 
@@ -31,11 +31,11 @@ export async function loadIncidents(
   nowMs: number,
   among: readonly string[] | null = null,
 ) {
-  const monitors = await selectPublicMonitors(db, page.id, among);
+  const monitors = await selectPublicMonitors(db, page, among);
   const ids = selectedFor(page, monitors).flatMap((some) => some.map(({ id }) => id));
   const declared = await selectPublicDeclared(db, page.id, since, MAX_INCIDENTS);
   const also = declared.flatMap(({ incidents }) => incidents);
-  const published = await selectPublished(db, page.id, among);
+  const published = await keepEverOwn(db, page, await selectPublished(db, page.id, among));
   const pasts = findPublicPasts(page, monitors, published);
   const before = new Map(
     [...pasts].flatMap(([id, { untilMs }]) =>

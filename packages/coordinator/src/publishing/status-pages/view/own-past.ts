@@ -3,6 +3,7 @@ import { cutOut, overlap, sumUnobserved, type Span } from '@trustmonitor/evidenc
 import {
   formatTimestamp,
   isSelected,
+  mayShow,
   uuid7Time,
   type StatusPage,
   type Uuid7,
@@ -10,8 +11,8 @@ import {
 import type { WholeOccurrence } from '../../../history/maintenance/occurrences-table.ts';
 import type { Outage } from '../../../history/timeline/outages.ts';
 import { digestOfState } from '../../../platform/runtime/state-digest.ts';
-import { isPageKey, listClientsOf, selectClients } from '../../../platform/store/clients.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { isPageKey, listOutletsOf, selectOutlets } from '../../../platform/store/outlets-table.ts';
 import { Tenures } from '../../../platform/store/tenures/index.ts';
 import { findSharedSpans } from '../../reports/other-clients.ts';
 import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
@@ -35,6 +36,21 @@ function beginAt<T extends PublicIncident & Outage>(incident: T, fromMs: number)
   const unobserved = cutOut(incident.unobserved ?? [], [{ fromMs: 0, toMs: fromMs }]);
   const unobservedMs = sumUnobserved(unobserved, { fromMs, toMs: Infinity })?.totalMs;
   return { ...incident, ...times, steps, maintenance: undefined, unobserved, unobservedMs };
+}
+
+/** A page may have shown the monitors of others before it became a client's. */
+export async function keepEverOwn<T extends { readonly id: string }>(
+  db: Queryable,
+  page: StatusPage,
+  shown: T[],
+): Promise<T[]> {
+  if (typeof page.client !== 'string') return shown;
+  const tenures = await Tenures.read(
+    db,
+    shown.map(({ id }) => id),
+    [],
+  );
+  return shown.filter(({ id }) => tenures.list(id).some((one) => mayShow(page, one)));
 }
 
 /** An outage that lasted through a move is on both clients' pages, each with their own texts and without evidence. */
@@ -147,8 +163,9 @@ export async function readWindowMask(
   monitors: readonly PublicMonitor[],
   windows: readonly PublicWindow[],
 ): Promise<(window: PublicWindow) => PublicWindow> {
-  const all = windows.length === 0 ? [] : await selectClients(db);
-  const clients = all.filter(({ key }) => !isPageKey(key));
-  if (monitors.every((one) => listClientsOf(clients, one).length === 0)) return (window) => window;
+  const all = windows.length === 0 ? [] : await selectOutlets(db);
+  const isOperators = (one: PublicMonitor): boolean =>
+    typeof one.client !== 'string' && listOutletsOf(all, one).every(isPageKey);
+  if (monitors.every(isOperators)) return (window) => window;
   return (window) => ({ ...window, id: digestOfState(window.id).slice(0, 16) });
 }

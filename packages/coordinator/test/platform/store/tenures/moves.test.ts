@@ -1,18 +1,16 @@
-/** What a move does to credits, to maintenance and to an outage that is going on, and when it counts as undone. */
+/** What a move does to credits, to maintenance and to an outage that is going on. */
 import { formatTimestamp, type ReportList } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { runAgency } from '../../../support/agency.ts';
 import { change } from '../../../support/gaps.ts';
 import { THREE, testNetwork } from '../../../support/network.ts';
-import { readEvidence } from '../../../support/read-published.ts';
 import { applyFile } from '../../../support/references.ts';
 import { runOutage } from '../../../support/visitor.ts';
 
 const network = await testNetwork(THREE, { movesClock: true });
 await network.start();
-const { api, sql } = network;
-const { write, now, writePage, readFeed, addClient, watch, edit, settled, share } =
-  runAgency(network);
+const { api } = network;
+const { write, now, writePage, readFeed, addClient, watch, edit, settled } = runAgency(network);
 
 async function addCreditedClient(name: string): Promise<void> {
   const selector = { groups: [name] };
@@ -118,41 +116,6 @@ test('a window that a file writes together with a move is the new client’s', a
   await apply('yew', []);
   await apply('yucca', [planWindow('moving-day', 'bow', 0)]);
   expect((await api.monitor('bow')).inMaintenance).toMatchObject({ window: 'moving-day' });
-});
-
-test('a move that is undone at once leaves no trace, even during an outage', async () => {
-  const from = now();
-  for (const name of ['acacia', 'alder']) await addCreditedClient(name);
-  await watch('slip', { group: 'acacia' });
-  await network.trigger('slip', 'down');
-  await edit('slip', { group: 'alder' });
-  await network.fastForward(3_000);
-  await edit('slip', { group: 'acacia' });
-  await network.trigger('slip', 'up');
-  expect((await previewMonth('alder')) + (await readFeed('alder'))).not.toContain('slip');
-  const read = await share({ group: 'acacia', from, to: now() });
-  expect(await read()).toContain('slip missed its target');
-  expect((await read()) + readEvidence(await read('/files/slip'))).not.toMatch(
-    /slip is (covered|left out)|alder/,
-  );
-  expect(await sql.count('monitor_move', "monitor = 'slip'")).toBe(0);
-});
-
-test.for([
-  ['an outage', (id: string) => runOutage(network, id)],
-  ['another check', (id: string) => edit(id, { url: 'https://other.example/' })],
-  [
-    'five minutes',
-    (id: string) =>
-      sql.rows(`update tenure set began_at = began_at - interval '301 s' where monitor = $1`, [id]),
-  ],
-] as const)('a move stands after %s', async ([what, happen]) => {
-  const id = what.replace(' ', '-');
-  await watch(id, { group: 'acacia' });
-  await edit(id, { group: 'alder' });
-  await happen(id);
-  await edit(id, { group: 'acacia' });
-  expect(await sql.count('tenure', 'monitor = $1', [id])).toBe(3);
 });
 
 test('a file that hands a site on names the recurring window that goes with it', async () => {

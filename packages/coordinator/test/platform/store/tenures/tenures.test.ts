@@ -204,15 +204,9 @@ test("a shared window is in a client's report as a part, which verifies", async 
   expect(await listAnnounced('juniper-site')).toEqual(
     Array(2).fill('maintenance: Planned maintenance: juniper-site'),
   );
+  // It has no client, no page and no SLA.
   expect(await listAnnounced('larch-site')).toEqual(
-    Array(2).fill('juniper-and-larch: Larch moves in: juniper-site,larch-site'),
-  );
-
-  // That report is signed for good.
-  await addClient('larch');
-  const refused = await settled('GET', `/v1/reports/pdf?group=larch&${query}`);
-  expect(refused.text).toContain(
-    'its maintenance was announced together with that of another client',
+    Array(2).fill('maintenance: Planned maintenance: larch-site'),
   );
 });
 

@@ -2,6 +2,7 @@
 import { formatTimestamp, type NamedSlaResource, type StatusPage } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
+import { forgetClients } from '../../../support/forget-clients.ts';
 import { failAt } from '../../../support/fail-at.ts';
 import { THREE, testNetwork } from '../../../support/network.ts';
 import { runOutage, visitorOf } from '../../../support/visitor.ts';
@@ -72,6 +73,7 @@ test('an upgrade keeps every audience, which later edits cannot widen', async ()
     "select clients as losers from tenure where monitor = 'gifts' and ended_at is not null",
   );
   await sql.rows('truncate tenure, monitor_group');
+  await forgetClients(network);
   await sql.rows('update incident_note set audience = null');
   await sql.rows(
     "insert into monitor_move (monitor, revision, clients, losers) select id, revision, $1, $1 from monitor where id = 'gifts'",
