@@ -47,7 +47,9 @@ function mergeMaps(defaults: Fields, own: Fields, schema: SchemaNode, parent = '
     // A union, such as `auth` or a secret, is one value, although it is written as a map.
     if (member?.type === 'object' && isFields(inherited) && isFields(value))
       merged.set(key, [name, mergeMaps(inherited, value, member, name)]);
-    else if (value === null && inheritedKeys.has(key)) merged.delete(key);
+    // A monitor without `client` would keep the one that it has.
+    else if (value === null && inheritedKeys.has(key) && (parent !== '' || key !== 'client'))
+      merged.delete(key);
     else merged.set(key, [name, value]);
   }
   return Object.fromEntries(merged.values());
