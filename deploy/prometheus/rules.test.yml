@@ -135,3 +135,48 @@ tests:
             exp_annotations:
               summary: The median incident of bad lasts 2h 0m 0s
               runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.time_to_restore.md
+
+  - name: verdicts and steps get the labels of their monitor, also during a takeover
+    interval: 15s
+    input_series:
+      - {
+          series: 'trustmonitor_monitor_info{instance="a", monitor="shop", label_env="prod"}',
+          values: '1x8',
+        }
+      - {
+          series: 'trustmonitor_monitor_info{instance="b", monitor="shop", label_env="prod"}',
+          values: '1x8',
+        }
+      - {
+          series: 'trustmonitor_monitor_verdict_info{instance="a", monitor="shop", verdict="down"}',
+          values: '1x8',
+        }
+      - {
+          series: 'trustmonitor_monitor_verdict_info{instance="b", monitor="shop", verdict="down"}',
+          values: '1x8',
+        }
+      - {
+          series: 'trustmonitor_step_duration_seconds{instance="a", monitor="shop", step="cart"}',
+          values: '1x8',
+        }
+      - {
+          series: 'trustmonitor_step_duration_seconds{instance="a", monitor="shop", step="pay"}',
+          values: '3x8',
+        }
+    promql_expr_test:
+      - expr: sum by (monitor, verdict) (trustmonitor:monitor_verdict:info{label_env="prod"})
+        eval_time: 1m
+        exp_samples: [{ labels: '{monitor="shop", verdict="down"}', value: 1 }]
+      - expr: sum by (step) (trustmonitor:step_duration_seconds:max{label_env="prod"})
+        eval_time: 1m
+        exp_samples: [{ labels: '{step="pay"}', value: 3 }]
+
+  - name: half of the checks run on a busy agent
+    interval: 1m
+    input_series:
+      - { series: 'trustmonitor_results_total', values: '0+10x40' }
+      - { series: 'trustmonitor_results_busy_total', values: '0+5x40' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="TrustMonitorAgentsBusy", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{ labels: '{alertname="TrustMonitorAgentsBusy"}', value: 1 }]

@@ -126,6 +126,15 @@ groups:
           description: Its connection to the broker, or the database, is too slow. The spool is bounded.
           runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/broker.away.md
 
+      - alert: TrustMonitorAgentsBusy
+        expr: sum(rate(trustmonitor_results_busy_total[10m])) / sum(rate(trustmonitor_results_total[10m])) > 0.2
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the checks ran on a busy agent'
+          description: Their response times include the agent's own delay. Give the agents more CPU.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/resource.exhausted.md
+
       - alert: TrustMonitorSetAside
         expr: sum(increase(trustmonitor_set_aside_total[1h])) > 0
         labels: { severity: critical }
@@ -133,6 +142,22 @@ groups:
           summary: The database rejected a write
           description: This is a bug in TrustMonitor. Please report it with the coordinator's log.
           runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/write.rejected.md
+
+  # For your own alerts: these series have each monitor's name, type, group and labels.
+  - name: trustmonitor-monitors
+    rules:
+      - record: trustmonitor:monitor_verdict:info
+        expr: |
+          max without (instance) (
+            trustmonitor_monitor_info * on (job, instance, monitor) group_left (verdict) trustmonitor_monitor_verdict_info
+          )
+
+      - record: trustmonitor:step_duration_seconds:max
+        expr: |
+          max without (instance) (
+            trustmonitor_monitor_info * on (job, instance, monitor) group_left (step)
+              topk by (job, instance, monitor) (1, trustmonitor_step_duration_seconds)
+          )
 
   # About your services. Adjust the thresholds to your targets.
   - name: trustmonitor-dora

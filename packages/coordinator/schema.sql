@@ -2355,6 +2355,7 @@ CREATE TABLE routing (
   only_row boolean NOT NULL DEFAULT true,
   definition jsonb NOT NULL,
   updated_at timestamp with time zone NOT NULL DEFAULT now(),
+  filed_escalations text[] NOT NULL DEFAULT '{}'::text[],
   CONSTRAINT routing_pkey PRIMARY KEY (only_row),
   CONSTRAINT routing_only_row_check CHECK (only_row)
 );

@@ -8,6 +8,8 @@ export interface Context {
   readonly settings: Settings;
   /** Set by a command that does not succeed, like `process.exitCode`. */
   exitCode: ExitCode;
+  /** What an error exits with in place of `EXIT.failed`, where that code is one of the command's results. */
+  failedExitCode?: ExitCode;
   /** Adds what was learnt before the action to its error. */
   explain?: (error: unknown) => unknown;
 }

@@ -52,6 +52,7 @@ export * from './api/test-run.ts';
 export * from './monitors/monitor.ts';
 export * from './values/nearest.ts';
 export * from './votes/describe-failure.ts';
+export { escapeMarkdown } from './values/markdown.ts';
 export { isObject, mapValues, pickBy } from './values/objects.ts';
 export * from './messages/one-off.ts';
 export * from './messages/partly-up.ts';
@@ -273,6 +274,7 @@ export {
   ESCALATION_LABEL,
   EVERYBODY,
   escalationIdOf,
+  keepEscalations,
 } from './resources/escalation.ts';
 export { completeAlert } from './monitors/monitor-alerts.ts';
 export { parseRecipient } from './resources/recipient.ts';

@@ -1,12 +1,14 @@
-/** A job's results -> its spans: the probe, and the phases of each attempt below it. */
+/** A job's results -> its spans: the probe, and below it the steps and phases of each attempt. */
 import {
   isOneOff,
+  listShownSteps,
   longestDurationMsOf,
   longestPhasesOf,
   parseTimestamp,
   traceIdOf,
   wasAgentBusy,
   type Job,
+  type Phases,
   type Result,
 } from '@trustmonitor/protocol';
 import { jobSpanId, spanIdOf, type Span } from '@trustmonitor/tracing';
@@ -57,15 +59,54 @@ export function spansOfProbe(
         attributes: { 'trustmonitor.attempt': attempt, 'error.type': why.class },
       };
     }),
-    error: failure === null ? null : `${failure.class}: ${failure.detail}`,
+    error: describeFailure(failure),
   };
-  return [probe, ...results.flatMap((result) => phasesOf(result, probe))];
+  return [probe, ...results.flatMap((result) => traceAttempt(result, probe))];
 }
 
+/** A result has no start times of steps, so each begins where the one before it ended. */
+function traceAttempt(result: Result, probe: Span): Span[] {
+  const { attempt } = result;
+  let atMs = parseTimestamp(result.startedAt);
+  const steps = listShownSteps(result);
+  if (steps.length === 0) return tracePhases(longestPhasesOf(result), probe, atMs, attempt);
+  return steps.flatMap(({ name, outcome, phases, status, failure }, i) => {
+    const startMs = atMs;
+    atMs += phases.totalUs / 1_000;
+    const step: Span = {
+      traceId: probe.traceId,
+      spanId: spanIdOf(probe.spanId, `${attempt}`, `step ${i}`),
+      parentSpanId: probe.spanId,
+      name: `step ${name}`,
+      kind: 'internal',
+      startMs,
+      endMs: atMs,
+      attributes: {
+        'trustmonitor.attempt': attempt,
+        'trustmonitor.step': name,
+        'trustmonitor.step.position': i + 1,
+        'trustmonitor.vote': outcome,
+        ...(failure !== null && { 'error.type': failure.class }),
+        ...(status !== null && { 'http.response.status_code': status }),
+      },
+      events: [],
+      error: describeFailure(failure),
+    };
+    return [step, ...tracePhases(phases, step, startMs, attempt)];
+  });
+}
+
+const describeFailure = (failure: Result['failure']): string | null =>
+  failure === null ? null : `${failure.class}: ${failure.detail}`;
+
 /** Each begins where the one before it ended. */
-function phasesOf(result: Result, { traceId, spanId }: Span): Span[] {
-  const [{ startedAt, attempt }, phases] = [result, longestPhasesOf(result)];
-  let atMs = parseTimestamp(startedAt);
+function tracePhases(
+  phases: Phases,
+  { traceId, spanId }: Span,
+  fromMs: number,
+  attempt: number,
+): Span[] {
+  let atMs = fromMs;
   return PHASES.flatMap(([name, key]): Span[] => {
     const us = phases[key];
     if (us === null) return [];

@@ -48,6 +48,31 @@ test('the span sent to the target is exported, with its phases as children', asy
   expect(phases.every(({ parentSpanId }) => parentSpanId === probe?.spanId)).toBe(true);
 });
 
+test('each step is a span, after the one before it and above its phases', () => {
+  const failed = aFailure();
+  const phases = { ...failed.phases, totalUs: 5_000, connectUs: 5_000 };
+  const steps = [
+    { name: 'cart', outcome: 'up', timeoutMs: 1_000, phases, status: 200, failure: null },
+    {
+      name: 'pay',
+      outcome: 'down',
+      timeoutMs: 1_000,
+      phases,
+      status: null,
+      failure: failed.failure,
+    },
+  ] as const;
+  const result = { ...failed, v: 2, warnings: [], timeoutMs: 1_000, steps: [...steps] };
+  const job = { round: failed.round, monitor: 'shop', region: 'eu' };
+  const [probe, ...spans] = spansOfProbe(job, 'ab'.repeat(8), [result as typeof failed]);
+  const [cart, pay] = spans.filter(({ parentSpanId }) => parentSpanId === probe?.spanId);
+  expect(cart).toMatchObject({ name: 'step cart', startMs: probe?.startMs, error: null });
+  expect(pay).toMatchObject({ name: 'step pay', startMs: cart?.endMs, error: probe?.error });
+  const connects = spans.filter(({ name }) => name === 'connect');
+  expect(connects.map(({ parentSpanId }) => parentSpanId)).toEqual([cart?.spanId, pay?.spanId]);
+  expect(new Set(spans.map(({ spanId }) => spanId)).size).toBe(spans.length);
+});
+
 test('every attempt is reported, and the last one determines the status', () => {
   const [first, last] = [aFailure({ final: false }), aFailure({ attempt: 2 })];
   const job = { round: last.round, monitor: 'shop', region: 'eu' };

@@ -28,7 +28,9 @@ function fileOf(page: string, example: object): object {
   if (page === 'reference/rotations' && 'hours' in example)
     return { rotations: [{ ...ROTATION, ...example }] };
   if (basename(page) === 'status-pages') return { statusPages: [{ ...PAGE, ...example }] };
-  const isWhole = Object.keys(example).every((key) => key in publishedSchema.properties);
+  const isWhole = Object.keys(example).every(
+    (key) => key in publishedSchema.properties || key.startsWith('x-'),
+  );
   return isWhole ? { monitors: [SHOP], ...example } : { monitors: [{ ...SHOP, ...example }] };
 }
 
@@ -48,7 +50,10 @@ test.each(PAGES)('the examples of docs/%s.md', async (page) => {
   const examples = [...text.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, yaml = '']) => yaml);
   expect(examples).not.toEqual([]);
   for (const yaml of examples) {
-    const file = { apiVersion: 'trustmonitor/v1', ...fileOf(page, parse(yaml) as object) };
+    const file = {
+      apiVersion: 'trustmonitor/v1',
+      ...fileOf(page, parse(yaml, { merge: true }) as object),
+    };
     const { faults } = await load(JSON.stringify(file));
     expect({ yaml, faults }).toEqual({ yaml, faults: [] });
   }

@@ -315,7 +315,7 @@ describe('a variable inside a URL', () => {
     expect(await validated(url)).toEqual(expected);
   });
 
-  test('is always needed for a plan', async () => {
+  test('is always needed for an apply', async () => {
     const text = `${HEAD}monitors:\n  - { name: Shop, url: 'https://me:\${PW}@shop.example/' }\n`;
     expect(await faultsOf(text)).toEqual([expect.stringContaining('has no PW')]);
   });

@@ -56,7 +56,8 @@ export async function runProgram(
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     if (error instanceof ReportedError) return EXIT.usage;
     const { reportError } = await import('./output/report-error.ts');
-    return reportError(context.explain?.(error) ?? error, context.terminal, context.settings);
+    const code = reportError(context.explain?.(error) ?? error, context.terminal, context.settings);
+    return code === EXIT.failed ? (context.failedExitCode ?? code) : code;
   }
 }
 

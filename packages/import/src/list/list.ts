@@ -170,7 +170,7 @@ function draftRow(row: Fields, { headings }: Table, where: string, note: AddNote
     ),
     ...given({
       group: textOf(row['group']),
-      labels: Object.fromEntries(tags.map((tag) => [tag, ''])),
+      labels: Object.fromEntries(tags.map(readTag)),
       enabled:
         isOn(row, 'enabled', note) === false || isOn(row, 'paused', note) === true ? false : null,
     }),
@@ -188,6 +188,12 @@ function draftRow(row: Fields, { headings }: Table, where: string, note: AddNote
     readDuration(key, textOf(row[key]), headings.get(key) ?? '', note),
   );
   return [{ where, input, assertions, extras }];
+}
+
+/** `env=prod` is a label with its value. Any other tag is a label without one. */
+function readTag(tag: string): [name: string, value: string] {
+  const at = tag.indexOf('=');
+  return at < 1 ? [tag, ''] : [tag.slice(0, at).trim(), tag.slice(at + 1).trim()];
 }
 
 /** `200-299`, `200 or 301`, and the `200.0` of a data frame, as assertions write them. */

@@ -92,7 +92,7 @@ function decode(file: string, bytes: Uint8Array, note: AddNote): string {
 const COMMENT = String.raw`(?<=^|\n)[ \t]*(?:#|//) [^\n]*`;
 const SAMPLE_CHARS = 65_536;
 
-/** The one that sets a target apart in most rows. URLs may contain commas and semicolons too. */
+/** The one that sets a target apart in most rows, and of two such the one that also splits the header. URLs may contain commas and semicolons too. */
 function separatorOf(text: string, isOne: Subject['isOne']): string | undefined {
   const sample = text.slice(0, SAMPLE_CHARS);
   const hasTarget = ({ cells }: Row) => cells.some(isOne);
@@ -106,12 +106,18 @@ function separatorOf(text: string, isOne: Subject['isOne']): string | undefined 
       targetOf(cells.join(separator)) !== null;
     const isSpaced = separator === '\t' || sample.includes(`${separator} `);
     if (!isSpaced && all.every((row) => row.cells.length < 2 || isInQuery(row) || isInHosts(row)))
-      return { separator, score: 0 };
+      return { separator, score: 0, width: 0 };
     const rows = all.filter(hasTarget);
     const split = rows.filter(({ cells }) => cells.length > 1).length;
-    return { separator, score: split * 2 > rows.length ? split : 0 };
+    const header = all
+      .slice(0, all.findIndex(hasTarget))
+      .findLast(({ cells }) => cells.some(Boolean));
+    const width = header?.cells.length ?? 0;
+    return { separator, score: split * 2 > rows.length ? split : 0, width };
   });
-  return scored.toSorted((a, b) => b.score - a.score).find(({ score }) => score > 0)?.separator;
+  return scored
+    .toSorted((a, b) => b.score - a.score || b.width - a.width)
+    .find(({ score }) => score > 0)?.separator;
 }
 
 /** Whether the cells could be one URL that was cut at a separator in its path or query. */

@@ -1,11 +1,5 @@
 /** Substitutes `${NAME}` after parsing, so that no variable can change the file's structure. */
-import {
-  BUILT_IN_VALUES,
-  CHANNEL_KIND,
-  decodeText,
-  looksSecret,
-  nearest,
-} from '@trustmonitor/protocol';
+import { BUILT_IN_VALUES, CHANNEL_KIND, decodeText, nearest } from '@trustmonitor/protocol';
 import {
   Scalar,
   isMap,
@@ -20,8 +14,7 @@ import {
 import { faultAtNode, type FaultAtOffset } from './fault.ts';
 import type { Host } from './host.ts';
 import { pathOf } from './pointer.ts';
-import { publishedSchema } from './published-schema.ts';
-import { mayBeSecret, schemaAt } from './schema-node.ts';
+import { findStandIn } from './stand-ins.ts';
 import type { Substituted } from './substituted.ts';
 
 /** `$${` escapes a literal `${`; `${NAME:-text}` gives `text` if NAME is unset or empty. */
@@ -41,12 +34,12 @@ export function substituteEnvironment(
       if (key === 'key' || typeof node.value !== 'string' || !node.value.includes('${')) return;
       const refuse = (what: string) => faults.push(faultAtNode([...ancestors, node], what));
       const secret = isSecret(ancestors.at(-1)) || isPagePassword([...ancestors, node]);
-      const stored: string[] = [];
+      const references: object[] = [];
       const saved = secret ? null : savedAround(ancestors);
       const written = node.value;
       const text = written.replace(
         REFERENCE,
-        (whole, name?: string, fallback?: string, ...place: unknown[]) => {
+        (whole, name?: string, fallback?: string, ...rest: unknown[]) => {
           if (name === undefined) return '${';
           // A journey variable, saved by an earlier step at run time.
           if (saved?.has(name) === true && fallback === undefined) return whole;
@@ -58,23 +51,31 @@ export function substituteEnvironment(
           if (found.what !== null) refuse(found.what);
           else if (fallback !== undefined) return fallback;
           else if (saved !== null && BUILT_IN_VALUES.has(name)) return whole;
-          else if (
-            unsetSecret &&
-            (secret || isSecretInUrl(written, Number(place[0]), whole, unsetSecret))
-          ) {
-            unsetSecrets.add(name);
-            return unsetSecret;
-          } else if (unsetSecret && whole === node.value && takesSecret([...ancestors, node])) {
-            unsetSecrets.add(name);
-            stored.push(name);
-            return whole;
+          else if (unsetSecret !== undefined) {
+            const index = Number(rest[0]);
+            // Other references may hold any character.
+            const [before = '', after = ''] = [
+              written.slice(0, index),
+              written.slice(index + whole.length),
+            ].map((part) => part.replace(REFERENCE, 'x'));
+            const place = { nodes: [...ancestors, node], before, after };
+            // In a journey, a name beside that of a saved value is a typing error.
+            const isMistyped = saved !== null && nearest(name, [...saved]) !== undefined;
+            const standIn = secret
+              ? unsetSecret
+              : isMistyped
+                ? null
+                : findStandIn(place, unsetSecret);
+            if (standIn === null) refuse(notSet(name, saved));
+            else unsetSecrets.add(name);
+            if (typeof standIn === 'string') return standIn;
+            if (standIn !== null) references.push(standIn);
           } else refuse(host.describeUnset?.(name) ?? notSet(name, saved));
           return whole;
         },
       );
-      if (stored.length > 0) {
-        // Treat it as a stored secret, so that its format is not validated.
-        node.value = { secretRef: unsetSecret };
+      if (references.length > 0) {
+        [node.value] = references;
         return;
       }
       node.source = text;
@@ -108,30 +109,9 @@ function notSet(name: string, saved: ReadonlySet<string> | null): string {
   return `the environment has no ${name}; set it or ${name}_FILE, or write \${${name}:-a default}`;
 }
 
-/** Whether this is a channel's secret field, which is written as plain text. */
-function takesSecret(ancestors: readonly unknown[]): boolean {
-  const path = pathOf(ancestors);
-  return path[0] === CHANNEL_KIND.section && mayBeSecret(schemaAt(publishedSchema, path));
-}
-
 function isPagePassword(ancestors: readonly unknown[]): boolean {
   const [section, , field] = pathOf(ancestors);
   return section === 'statusPages' && field === 'password';
-}
-
-/** Whether the reference stands where a URL's secrets are taken from: in its password, or a parameter such as `token`. */
-function isSecretInUrl(text: string, index: number, reference: string, value: string): boolean {
-  // Other references may hold any character.
-  const plain = (part: string): string => part.replace(REFERENCE, 'x');
-  const [before, after] = [
-    plain(text.slice(0, index)),
-    plain(text.slice(index + reference.length)),
-  ];
-  if (/^[a-z][a-z0-9+.-]*:\/\/[^/?#:]*:[^/?#]*$/i.test(before)) {
-    if (/^[^/?#]*@/.test(after)) return true;
-  }
-  const parameter = /^(?:https?|wss?):\/\/[^#]*[?&]([^?&#=]+)=[^&#]*$/i.exec(before)?.[1];
-  return parameter !== undefined && looksSecret(parameter, value);
 }
 
 function isSecret(parent: unknown): boolean {

@@ -14,6 +14,8 @@ export { LOGO_FIELDS, PAGE_FILE_FIELDS, logoUrlOf, readPageFile } from './page-f
 export { parseSource } from './parse-source.ts';
 export {
   describePublished,
+  isChanged,
+  isUncertain,
   listOtherChanges,
   nameMonitors,
   summarise,

@@ -59,6 +59,14 @@ export function listOtherChanges({ resources = [], owner }: PlanResult): Change[
     .filter((change) => change.action !== 'unchanged' || takenFrom(change, owner) !== '');
 }
 
+/** Whether it is an update only because something could not be compared. */
+export const isUncertain = ({ notCompared, fields = [] }: Change): boolean =>
+  notCompared !== undefined && fields.length === 0;
+
+/** Whether an apply is known to change it, or its owner. */
+export const isChanged = (change: Change, owner: string): boolean =>
+  (change.action !== 'unchanged' && !isUncertain(change)) || takenFrom(change, owner) !== '';
+
 /** Empty if the owner does not change. */
 export function takenFrom({ action, previousOwner }: Change, owner: string): string {
   if (action === 'create' || previousOwner === undefined || previousOwner === owner) return '';
@@ -71,12 +79,14 @@ export function takenFrom({ action, previousOwner }: Change, owner: string): str
 export function summarise(result: PlanResult, isDone: boolean): string {
   const { changes, slos = [], resources = [] } = result;
   const all = [...changes, ...slos, ...resources];
-  const count = (action: Change['action']) => all.filter((c) => c.action === action).length;
+  const count = (action: Change['action']) =>
+    all.filter((one) => one.action === action && !isUncertain(one)).length;
   const parts = [
     [count('create'), isDone ? 'created' : 'to create'],
     [count('update'), isDone ? 'updated' : 'to update'],
     [count('delete'), isDone ? 'deleted' : 'to delete'],
     [count('unchanged'), 'unchanged'],
+    [all.filter(isUncertain).length, 'not compared'],
   ] as const;
   const summaries = parts
     .filter(([number]) => number > 0)

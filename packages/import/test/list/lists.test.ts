@@ -278,3 +278,13 @@ test('a name after a connection string is no host', () => {
     { url: 'redis://a.lan:6379' },
   ]);
 });
+
+test.each([
+  [',', ';'],
+  [';', ','],
+])('the header tells the separator %s from the %s between tags', (outer, inner) => {
+  const text = `url${outer}tags\nhttps://shop.example/${outer}env=prod${inner}web\n`;
+  expect(read(text).monitors).toMatchObject([
+    { url: 'https://shop.example/', labels: { env: 'prod', web: '' } },
+  ]);
+});

@@ -3,14 +3,19 @@ import type { CheckDefinition, FailureClass } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { ProbeFailure } from '../failure.ts';
 import { connectTcp, ipFamilyOf } from '../net/connect.ts';
+import { emptyPhases } from '../observation.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { leaveIfMysql } from '../services/mysql/handshake.ts';
 import { echoesFrom } from './icmp.ts';
 
-export const probeClosed: Probe<CheckDefinition> = (check, context) => {
+export const probeClosed: Probe<CheckDefinition> = async (check, context) => {
   const program = check.type === 'icmp' ? 'ping' : undefined;
-  return attempt(check, context, (run) => requireClosed(run, check), program);
+  const report = await attempt(check, context, (run) => requireClosed(run, check), program);
+  if (report.outcome !== 'up') return report;
+  // Nothing answered, so there is no response time, however long the wait was.
+  const none = emptyPhases();
+  return { ...report, phases: none, bounds: { least: none, most: none } };
 };
 
 async function requireClosed(run: Run, check: CheckDefinition): Promise<void> {

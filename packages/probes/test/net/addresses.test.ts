@@ -134,7 +134,8 @@ describe('expect: down', () => {
     const silent = await using(startFullTarget());
     const { host, port } = silent;
     const closed = { type: 'tcp', host, port, expect: 'down' } as const;
-    expect(wordFor(await probeAt(closed, { withinMs: 300 }))).toBe('up');
+    const waited = await probeAt(closed, { withinMs: 300 });
+    expect(waited).toMatchObject({ outcome: 'up', phases: { totalUs: 0 } });
     const server = await using(startDnsServer(() => ({ rcode: 3 })));
     const gone = { ...closed, host: 'gone.test' };
     expect(wordFor(await probeAt(gone, { resolver: { servers: [server.address] } }))).toBe(

@@ -90,12 +90,21 @@ export type FieldChange = Static<typeof FieldChange>;
 const Action = Type.Enum(['create', 'update', 'unchanged', 'delete']);
 const Fields = Type.Array(FieldChange, { description: 'The fields that change.' });
 
+const NotCompared = Type.Optional(
+  Type.Array(Type.String(), {
+    description:
+      'In a plan, the fields that may differ although `fields` omits them: secrets, or `*` for a ' +
+      'resource that the token may not read. The action is then `update`.',
+  }),
+);
+
 export const SloChange = Strict({
   id: Slug,
   action: Action,
   /** Only if an existing SLO changes its owner. */
   previousOwner: Type.Optional(Nullable(OwnerName)),
   fields: Type.Optional(Fields),
+  notCompared: NotCompared,
 });
 export type SloChange = Static<typeof SloChange>;
 
@@ -104,6 +113,7 @@ export const MonitorChange = Strict({
   action: Action,
   previousOwner: Nullable(OwnerName),
   fields: Type.Optional(Fields),
+  notCompared: NotCompared,
 });
 export type MonitorChange = Static<typeof MonitorChange>;
 

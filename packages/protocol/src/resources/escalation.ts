@@ -27,3 +27,17 @@ export function escalationIdOf({ name, match, severity, hours }: Rule): string |
     Object.keys(labels).length + Object.keys(others).length === 1 && !severity && !hours;
   return name !== undefined && isPlain && id?.includes('*') === false ? id : null;
 }
+
+/** `routes`, and those named escalations of `before` for which `isKept` holds. The first match wins, so each keeps its position. */
+export function keepEscalations<R extends Rule>(
+  routes: readonly R[],
+  before: readonly R[],
+  isKept: (id: string) => boolean,
+): R[] {
+  const all = [...routes];
+  for (const [i, rule] of before.entries()) {
+    const id = escalationIdOf(rule);
+    if (id !== null && isKept(id)) all.splice(i, 0, rule);
+  }
+  return all;
+}

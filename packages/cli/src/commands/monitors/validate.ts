@@ -94,5 +94,5 @@ function printValid(
   const subject = `${paths.map(nameFile).join(', ')} ${paths.length === 1 ? 'is' : 'are'}`;
   terminal.say(`${subject} valid: ${found.join(', ')}.`);
   if (unsetSecrets.length === 0) return;
-  terminal.say(`To plan or apply it, set (or NAME_FILE): ${unsetSecrets.join(', ')}.`);
+  terminal.say(`To apply it, set (or NAME_FILE): ${unsetSecrets.join(', ')}.`);
 }

@@ -1,24 +1,11 @@
-/** Renders the changes of `plan` and `apply`. */
-import {
-  describeGap,
-  type FieldChange,
-  type Offer,
-  type PlanResult,
-  type SloChange,
-} from '@trustmonitor/protocol';
-import {
-  describePublished,
-  listOtherChanges,
-  nameMonitors,
-  takenFrom,
-} from '@trustmonitor/import/monitors-file';
+/** Renders a plan as text. */
+import type { FieldChange } from '@trustmonitor/protocol';
+import { takenFrom } from '@trustmonitor/import/monitors-file';
 import type { Colour, Paint } from '@trustmonitor/cli-base/output/paint';
 import { printable } from '@trustmonitor/cli-base/output/printable';
-import { renderReplay } from '../output/replay.ts';
 import { renderTable, type Column } from '@trustmonitor/cli-base/output/table';
+import type { Change, PlanReport } from './plan-report.ts';
 
-/** The change of any resource. */
-type Change = SloChange;
 type Action = Change['action'];
 
 const MARKS: Readonly<Record<Action, { mark: string; colour: Colour }>> = {
@@ -28,55 +15,28 @@ const MARKS: Readonly<Record<Action, { mark: string; colour: Colour }>> = {
   delete: { mark: '-', colour: 'red' },
 };
 
-const GAP_LABELS: Readonly<Record<string, string>> = {
-  rename: 'Rename',
-  namesake: 'Namesake',
-  loss: 'Loss',
-};
-
 /** Longer values, such as a logo or a template, are shown from just before their first difference. */
 const MAX_VALUE_CHARS = 120;
 
 /** A table for monitors, one for SLOs, and one for the rest. Changed fields follow their row. */
-export function renderChanges(result: PlanResult, paint: Paint): string {
+export function renderText({ owner, changes, paragraphs }: PlanReport, paint: Paint): string {
   const tables = [
-    ['MONITOR', result.changes],
-    ['OBJECTIVE', result.slos ?? []],
-    ['RESOURCE', listOtherChanges(result)],
+    ['MONITOR', changes.monitors],
+    ['OBJECTIVE', changes.slos],
+    ['RESOURCE', changes.others],
   ] as const;
-  const filled = tables.filter(([, changes]) => changes.length > 0);
-  const sections = (filled.length === 0 ? tables.slice(0, 1) : filled).map(([title, changes]) =>
-    renderSection(title, changes, result.owner, paint),
-  );
-  const published = (result.published ?? []).map((one) => paint('yellow', describePublished(one)));
-  const gaps = (result.gaps ?? []).map(
-    (gap) =>
-      `${paint('yellow', printable(`${GAP_LABELS[gap.kind] ?? 'Paging problem'}: ${describeGap(gap)}.`))}\n  ${printable(gap.remedy)}`,
-  );
-  const notes = (result.pagingNotes ?? []).map((note) => printable(note));
-  const replay = result.replay === undefined ? [] : [renderReplay(result.replay)];
   return [
-    ...sections,
-    ...published,
-    ...gaps,
-    ...notes,
-    ...replay,
-    ...describeOffers(result.offers),
+    ...tables.flatMap(([title, some]) =>
+      some.length === 0 ? [] : renderSection(title, some, owner, paint),
+    ),
+    ...paragraphs.map(({ isWarning, lines }) =>
+      lines
+        .map((line, i) =>
+          isWarning && i === 0 ? paint('yellow', printable(line)) : printable(line),
+        )
+        .join('\n'),
+    ),
   ].join('\n\n');
-}
-
-function describeOffers(offers: readonly Offer[] = []): string[] {
-  const [first] = offers;
-  if (first === undefined) return [];
-  const lines = [
-    'New monitors are judged more strictly. These keep their verdicts until you decide:',
-    ...offers.flatMap((offer) => [
-      `  ${offer.judgement}: ${offer.meaning}`,
-      `    Off for ${nameMonitors(offer)}.`,
-    ]),
-    `Write "strict: { ${first.judgement}: true }" (or false) in a monitor or in defaults; "strict: true" turns on all.`,
-  ];
-  return [lines.map((line) => printable(line)).join('\n')];
 }
 
 function renderSection(

@@ -9,14 +9,17 @@ const LISTS = [
   ['added', 'These did not page, and may with this change:'],
 ] as const;
 
-export function renderReplay({ summary, timeToPage, outages, leftOut }: Replay): string {
+export const renderReplay = (replay: Replay): string =>
+  describeReplay(replay)
+    .map((line) => printable(line))
+    .join('\n');
+
+export function describeReplay({ summary, timeToPage, outages, leftOut }: Replay): string[] {
   const lists = LISTS.flatMap(([outcome, title]) => {
     const some = outages.filter((one) => one.outcome === outcome);
     return some.length === 0 ? [] : [title, ...some.map(describeOutage)];
   });
-  return [summary, ...lists, ...leftOut, ...(timeToPage === undefined ? [] : [timeToPage])]
-    .map((line) => printable(line))
-    .join('\n');
+  return [summary, ...lists, ...leftOut, ...(timeToPage === undefined ? [] : [timeToPage])];
 }
 
 const describeOutage = ({ beganAt, monitor, durationMs }: ReplayedOutage): string =>

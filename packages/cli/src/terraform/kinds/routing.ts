@@ -9,6 +9,7 @@ import {
   ESCALATION_LABEL,
   escalationIdOf,
   isTrustMonitorError,
+  keepEscalations,
   ROUTING_KIND,
   RoutingInput,
   routingInputParser,
@@ -46,12 +47,10 @@ const REST: Part = {
   read: (tree) => withRoutes(tree, tree.routes?.filter((rule) => !isEscalation(rule)) ?? []),
   put(tree, _id, input) {
     const rest: RoutingInput = input ?? {};
-    const routes = [...(rest.routes ?? [])];
-    // The first match wins, so each keeps its position.
-    for (const [i, rule] of (tree.routes ?? []).entries()) {
-      if (isEscalation(rule)) routes.splice(i, 0, rule);
-    }
-    return withRoutes(rest, routes);
+    return withRoutes(
+      rest,
+      keepEscalations(rest.routes ?? [], tree.routes ?? [], () => true),
+    );
   },
   depth: 0,
 };

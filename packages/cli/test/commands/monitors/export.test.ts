@@ -160,7 +160,7 @@ test('the export validates without secrets, and round-trips with them', async ()
     ),
   });
   expect((await tm(['validate', file])).stderr).toContain('SHOP_HTTP_BODY');
-  const refused = await tm(['plan', file]);
+  const refused = await tm(['apply', file]);
   expect([refused.code, refused.stderr]).toEqual([EXIT.usage, expect.stringContaining('4 faults')]);
 
   const env: NodeJS.ProcessEnv = {};
@@ -195,7 +195,7 @@ test('filters by id and owner, prints JSON, and keeps stored secrets', async () 
 
 test('an export of everything keeps the owners, and its plan shows nothing taken over', async () => {
   const all = (asked: Asked): FakeResponse =>
-    /^\/v1\/(maintenance|status-pages|slas)/.test(asked.url)
+    /^\/v1\/(maintenance|status-pages|slas|clients)/.test(asked.url)
       ? { body: { data: [], nextCursor: null } }
       : answer(asked);
   const file = join(await scratchFolder(), 'all.yaml');
@@ -204,7 +204,7 @@ test('an export of everything keeps the owners, and its plan shows nothing taken
   expect(result.ok ? result.loaded.body : result.faults).toMatchObject({ keepOwners: true });
   const changes = [{ id: 'shop', action: 'unchanged', previousOwner: 'acme/shop' }];
   const { stdout } = await tmWith(['plan', file], () => ({ body: { owner: 'default', changes } }));
-  expect(stdout).toMatch(/shop +unchanged\n?$/);
+  expect(stdout).toBe('');
 });
 
 test('keys are in the order in which people write them', async () => {

@@ -77,7 +77,6 @@ describe('the output', () => {
     expect(planned.stdout.split('\n')).toEqual([
       '   MONITOR  CHANGE     OWNER',
       '+  new      create',
-      '=  same     unchanged',
       '=  adopted  unchanged  acme/shop, previously unowned',
       '~  taken    update     acme/shop, previously ops',
       '-  old      delete',

@@ -204,7 +204,7 @@ monitors: [{ name: cart, url: '${HERE}', enabled: false, interval: ${n}m }]
   expect(stderr).toBe('\nPlan: 3 to update. Nothing was changed.\n');
   await write(2);
   const same = await tm(['plan', path], { env: { ...env, PIN: '12345678' } });
-  expect(same.stderr).toBe('\nPlan: 3 unchanged. Nothing was changed.\n');
+  expect(same.stderr).toBe('Plan: 3 unchanged. Nothing was changed.\n');
 });
 
 test.each(['validate', 'plan', 'apply'])(

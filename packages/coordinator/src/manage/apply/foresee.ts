@@ -21,6 +21,10 @@ import {
   type Source,
   type StatusPage,
 } from '@trustmonitor/protocol';
+import {
+  selectStoredRouting,
+  withOtherEscalations,
+} from '../../notifying/routing/filed-escalations.ts';
 import { selectRoutedMonitors } from '../../notifying/coverage/coverage-table.ts';
 import { noteLostChannels } from '../../notifying/coverage/lost-channels.ts';
 import { noteUnpaged } from '../../notifying/coverage/own-paging.ts';
@@ -223,7 +227,10 @@ export async function settingsAfter(
         }),
       rotations: overlay(known.rotations, rotations, plan.listIds(ROTATION_KIND), byDefinition),
     },
-    routing: routing?.definition ?? was.routing,
+    routing:
+      routing === undefined
+        ? was.routing
+        : withOtherEscalations(routing.definition, await selectStoredRouting(db)),
     slos: overlay(was.slos, slos, plan.listIds(SLO_KIND), byDefinition),
     sources: overlay(was.sources, sources, plan.listIds(SOURCE_KIND), byId),
     mailingPages: overlay(was.mailingPages, mailing, plan.listIds(STATUS_PAGE_KIND), byId),

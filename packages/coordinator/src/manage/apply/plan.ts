@@ -22,6 +22,7 @@ import {
   type MaintenanceWindow,
 } from '@trustmonitor/protocol';
 import { CHANNELS, limitToClient } from '../../recipients/channels/resource.ts';
+import { recordFiledEscalations } from '../../notifying/routing/filed-escalations.ts';
 import { ROUTING } from '../../notifying/routing/routing.ts';
 import { WINDOWS } from '../../history/maintenance/resource.ts';
 import { withStableIds } from '../../history/maintenance/stable-ids.ts';
@@ -175,6 +176,7 @@ export class Plan {
       const progress = section.kind === MONITOR_KIND ? onWritten : ignore;
       changes.push(await section.apply(tx, run, by, progress));
     }
+    if (run.body.routing !== undefined) await recordFiledEscalations(tx, run.body.routing);
     await this.#requireUnused(tx);
     return this.#resultOf(changes.flat(), published);
   }

@@ -12,6 +12,7 @@ export type {
   Run,
   Selecting,
   Storage,
+  Writing,
 } from './resource.ts';
 export { Section } from './section.ts';
 export { removeOne, selectOne, writeOne } from './single.ts';

@@ -35,6 +35,8 @@ export interface Run extends Ownership {
 
 export interface PlanRun extends Run {
   readonly owner: OwnerName;
+  /** Nothing is written, so secrets may lack their values. */
+  readonly isPreview?: boolean;
 }
 
 /** What only an apply has. */

@@ -8,17 +8,17 @@
 import {
   TrustMonitorError,
   isTrustMonitorError,
-  type FieldChange,
   type FieldError,
   type OwnerName,
   type ResourceChange,
   type ResourceKind,
 } from '@trustmonitor/protocol';
+import { UNSET_SECRET } from '@trustmonitor/probes/validate';
 import { partsOf } from '../runtime/parts.ts';
 import { lockById } from '../store/advisory-locks.ts';
 import { insertAudits } from '../store/audit.ts';
 import type { Queryable } from '../store/database.ts';
-import { differenceOf } from './difference.ts';
+import { differenceOf, type View } from './difference.ts';
 import { attempt, requireNoFaults } from './faults.ts';
 import { mayWrite, ownerAfter, prunes, refusalOf } from './ownership.ts';
 import type { AnyResource, AnyStored, Applying, PlanRun, Writing } from './resource.ts';
@@ -273,14 +273,25 @@ export class Section<By extends Applying> {
       return { ...change, action: 'create', fields };
     }
     // A comparison would show what is stored, or confirm a guess of it.
-    if (!run.may(kind.scopes.read)) return { ...change, action: 'update', fields: [] };
-    const found = differenceOf(kind, resource.before(stored), resource.after(read, run));
-    const guesses = run.may(kind.scopes.write) ? [] : (resource.guesses?.(read.item) ?? []);
-    const fields: FieldChange[] = [
-      ...found.filter(({ field }) => !guesses.includes(field)),
-      ...guesses.map((field) => ({ field, hidden: true })),
-    ];
+    if (!run.may(kind.scopes.read))
+      return { ...change, action: 'update', fields: [], notCompared: ['*'] };
+    const before = resource.before(stored);
+    const notCompared = this.#listUncomparable(read.item, before, run);
+    const fields = differenceOf(kind, before, resource.after(read, run)).filter(
+      ({ field }) => !notCompared.includes(field),
+    );
+    if (notCompared.length > 0) return { ...change, action: 'update', fields, notCompared };
     return { ...change, action: fields.length === 0 ? 'unchanged' : 'update', fields };
+  }
+
+  /** Everybody can see whether a secret is stored, so adding one is a change. */
+  #listUncomparable(item: unknown, { definition, hidden }: View<unknown>, run: PlanRun): string[] {
+    const given = this.#resource.guesses?.(item) ?? [];
+    if (given.length === 0) return [];
+    const isUnset = run.isPreview === true && JSON.stringify(item).includes(UNSET_SECRET);
+    if (run.may(this.kind.scopes.write) && !isUnset) return [];
+    const stored = { ...(definition as object), ...hidden };
+    return given.filter((field) => Object.hasOwn(stored, field));
   }
 
   #deletion(id: string, { owner }: PlanRun): ResourceChange {

@@ -1,8 +1,14 @@
 /**
  * Which results have a latency. Every answer has one, also a wrong or slow one. A timeout is counted separately,
- * because its duration is a setting. A refused connection is neither.
+ * because its duration is a setting. A refused connection is neither, and nor is the silence that `expect: down` asks for.
  */
-import { FAILURE_CLASSES, type FailureClass, type Result } from '@trustmonitor/protocol';
+import {
+  FAILURE_CLASSES,
+  isPush,
+  longestLatencyUsOf,
+  type FailureClass,
+  type Result,
+} from '@trustmonitor/protocol';
 
 export const TIMEOUTS: readonly FailureClass[] = ['dns_timeout', 'connect_timeout', 'read_timeout'];
 
@@ -13,8 +19,10 @@ const FAILED_ANSWERS = new Set([
   ...(['body_too_large', 'too_many_redirects'] satisfies FailureClass[]),
 ]);
 
-export const hasLatency = ({ outcome, failure }: Result): boolean =>
-  outcome === 'up' || (outcome === 'down' && FAILED_ANSWERS.has(failure?.class ?? ''));
+export function hasLatency(result: Result): boolean {
+  if (result.outcome === 'up') return isPush(result) || longestLatencyUsOf(result) > 0;
+  return result.outcome === 'down' && FAILED_ANSWERS.has(result.failure?.class ?? '');
+}
 
 /** Rollups of 0.11.0 also count under this class the answers of a busy agent, and have no time for those. */
 const UNTIMED: FailureClass = 'agent_overloaded';

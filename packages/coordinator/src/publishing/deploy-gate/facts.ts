@@ -1,21 +1,18 @@
 /** The gate's facts: a snapshot of everything known about a service. */
-import { interpolatedQuantile, boundsOf, type PolicyFacts } from '@trustmonitor/alerting';
+import type { PolicyFacts } from '@trustmonitor/alerting';
 import {
   DEFAULT_MIN_WATCH_MS,
-  checkKindOf,
-  isProbed,
   MAX_GATE_MONITORS,
   SERVICE_LABEL,
   formatTimestamp,
   type GateFacts,
-  type GateLatency,
   type GateMonitor,
 } from '@trustmonitor/protocol';
 import { selectHeldFleets } from '../../fleet/brake/brake-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectGateView, type GateViewMonitor } from './gate-table.ts';
 import { collectChecks } from './checks.ts';
-import { selectLatencyDelta } from './latency.ts';
+import { measureLatency } from './latency.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import { selectTrafficAlerts } from '../../alerting/traffic/traffic-table.ts';
@@ -24,13 +21,6 @@ import { collectRequests, type CollectedRequests, type RequestsQuestion } from '
 /** A monitor without a verdict for this many intervals counts as unknown. */
 const STALE_INTERVALS = 3;
 const STALE_AFTER_MS = 60_000;
-
-const QUANTILE = 0.99;
-/** With fewer samples, the 99th percentile is just about the maximum. */
-const ENOUGH_SAMPLES = 10;
-/** Verdicts with successful probes, and therefore a latency. */
-const ANSWERING: readonly unknown[] = ['up', 'degraded', 'partial'];
-const WINDOWS_MS: readonly number[] = [30_000, 120_000, 600_000, 3_600_000];
 
 /** A live coordinator refreshes its hold regularly; a dead one does not. */
 const HELD_NOTED_MS = 60_000;
@@ -102,7 +92,7 @@ export async function collectFacts(
       return [{ incident: id, monitor, kind, openedAt: openedAt.toISOString() }];
     }),
     incidentsHeld: held.length > 0,
-    latency: await latencyOf(database, watched),
+    latency: await measureLatency(database, watched),
     ...objectives,
     ...(users !== null && { traffic: users.traffic }),
   };
@@ -129,40 +119,4 @@ function factOf({ monitor, verdict, decidedMsAgo, intervalMs }: GateViewMonitor)
     decidedMsAgo: decidedMsAgo === null ? null : Math.max(0, Math.round(decidedMsAgo)),
     staleAfterMs: Math.max(STALE_AFTER_MS, STALE_INTERVALS * intervalMs),
   };
-}
-
-/**
- * Uses the shortest window with enough samples and at least one from each responding monitor, since
- * the slowest may be the least frequent. The last window covers two checks of every monitor. Null if
- * the service has only heartbeats and plugins.
- */
-async function latencyOf(
-  db: Queryable,
-  watched: readonly GateViewMonitor[],
-): Promise<GateLatency | null> {
-  const probed = watched.filter(
-    ({ check }) => isProbed(check) && checkKindOf(check).timesProgram !== true,
-  );
-  if (probed.length === 0) return null;
-  const ids = probed.map(({ monitor }) => monitor);
-  const answering = probed.filter(({ verdict }) => ANSWERING.includes(verdict));
-  const slowestMs = 2 * Math.max(...probed.map(({ intervalMs }) => intervalMs));
-  const longest = WINDOWS_MS.at(-1) ?? 0;
-  const windows = slowestMs > longest ? [...WINDOWS_MS, slowestMs] : WINDOWS_MS;
-  let latency: GateLatency | null = null;
-  for (const windowMs of windows) {
-    const { counts: delta, monitors } = await selectLatencyDelta(db, ids, windowMs);
-    const buckets = delta.map(({ bucket, count }) => ({ ...boundsOf(bucket), count }));
-    const p99Us = interpolatedQuantile(buckets, QUANTILE);
-    const samples = delta.reduce((sum, { count }) => sum + count, 0);
-    latency = {
-      p99Us: p99Us === null ? null : Math.round(p99Us),
-      samples,
-      windowMs,
-      widened: windowMs !== windows[0],
-    };
-    const isWhole = answering.every(({ monitor }) => monitors.has(monitor));
-    if (samples >= ENOUGH_SAMPLES && isWhole) break;
-  }
-  return latency;
 }

@@ -101,7 +101,8 @@ function statusOf({ stored, isInMaintenance }: KumaMonitor): number {
 }
 
 function latencyMs({ stored, seen }: KumaMonitor): number {
-  if (stored.verdict === 'down' || !isProbed(stored.definition.check)) return -1;
+  const { check } = stored.definition;
+  if (stored.verdict === 'down' || !isProbed(check) || check.expect === 'down') return -1;
   const passed = newest(seen.filter(({ outcome }) => outcome === 'up'));
   return passed === undefined ? -1 : Math.round(passed.phases.totalUs / 1_000);
 }

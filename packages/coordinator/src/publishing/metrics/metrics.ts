@@ -12,7 +12,7 @@ import { agentFamilies, type FleetDeps } from './agent-metrics.ts';
 import { doraFamilies, doraGauges } from './dora-metrics.ts';
 import { expose, byLabel, counter, gauge, type Family } from './exposition.ts';
 import { loopFamilies } from './loop-metrics.ts';
-import { monitorFamilies } from './monitor-metrics.ts';
+import { infoFamily, monitorFamilies } from './monitor-metrics.ts';
 import type { NewestResults } from './newest-results.ts';
 import { probeFamilies, type ShownProbe } from './probe-metrics.ts';
 import { exposeProcess } from './process-metrics.ts';
@@ -188,10 +188,11 @@ export class Metrics {
     yield* probeFamilies(shown.flatMap((scheduled) => this.probesOf(scheduled)));
   }
 
-  /** Only the `probe_*` series, which do not overlap between coordinators. */
+  /** Only the series of probes and what describes their monitors, which do not overlap between coordinators. */
   probes(): Iterable<Family> {
     void this.#omitted.refresh();
-    return probeFamilies(this.#monitors().shown.flatMap((scheduled) => this.probesOf(scheduled)));
+    const { shown } = this.#monitors();
+    return [infoFamily(shown), ...probeFamilies(shown.flatMap((one) => this.probesOf(one)))];
   }
 
   #monitors(): { readonly all: ScheduledMonitor[]; readonly shown: ScheduledMonitor[] } {
@@ -216,7 +217,10 @@ export class Metrics {
     return members.flatMap(({ region }) => {
       const seen = regions.get(region);
       if (seen === undefined || uuid7Time(seen.round) < since) return [];
-      return [{ monitor: definition.id, region, kind: readSignedType(definition.check), seen }];
+      const { id: monitor, check } = definition;
+      return [
+        { monitor, region, kind: readSignedType(check), isTimed: check.expect !== 'down', seen },
+      ];
     });
   }
 

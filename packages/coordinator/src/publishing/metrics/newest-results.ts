@@ -1,11 +1,13 @@
 /** A bounded cache of the latest result per monitor and region. */
 import {
   isValuesResult,
+  listShownSteps,
   longestPhasesOf,
   parseTimestamp,
   uuid7Time,
   type Measurement,
   type Result,
+  type Step,
 } from '@trustmonitor/protocol';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
 
@@ -27,6 +29,8 @@ export interface Seen extends Pick<Result, 'round' | 'outcome'> {
   /** The expiry of the verified chain; null if none was verified. */
   readonly chainExpiresAtMs: number | null;
   readonly pingMeanUs: number | null;
+  /** Those of a journey or a browser check that ran, with their longest times. */
+  readonly steps: readonly Step[];
   /** A plugin's performance data. */
   readonly measurements: readonly Measurement[];
   /** The numbers among the monitor's values. */
@@ -109,6 +113,7 @@ function seenIn(result: Result): Seen {
     certificateExpiresAtMs: earliest(expiries),
     chainExpiresAtMs: earliest(verified),
     pingMeanUs: response?.icmp?.meanUs ?? null,
+    steps: listShownSteps(result),
     measurements: (result.v === 1 ? undefined : result.measurements) ?? [],
   };
 }

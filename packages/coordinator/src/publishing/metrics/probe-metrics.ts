@@ -2,7 +2,7 @@
  * Probe metrics, named as in https://github.com/prometheus/blackbox_exporter so that its dashboards and
  * alerts keep working. `monitor` and `region` replace `instance`.
  */
-import { uuid7Time, type CheckDefinition } from '@trustmonitor/protocol';
+import { uuid7Time, type CheckDefinition, type Step } from '@trustmonitor/protocol';
 import { gauge, type Family, type Labels, type Sample } from './exposition.ts';
 import type { Seen } from './newest-results.ts';
 
@@ -11,6 +11,8 @@ export interface ShownProbe {
   readonly monitor: string;
   readonly region: string;
   readonly kind: CheckDefinition['type'];
+  /** False with `expect: down`, whose healthy check waits out its timeout. */
+  readonly isTimed: boolean;
   readonly seen: Seen;
 }
 
@@ -21,6 +23,7 @@ interface ProbeFamily {
   readonly name: string;
   /** The check type that has it, if not all do. */
   readonly only?: ShownProbe['kind'];
+  readonly isResponseTime?: true;
   readonly help: string;
   readonly read: (seen: Seen) => Reading | readonly Reading[];
 }
@@ -33,6 +36,7 @@ const FAMILIES: readonly ProbeFamily[] = [
   },
   {
     name: 'probe_duration_seconds',
+    isResponseTime: true,
     help: 'How long the newest probe took.',
     read: ({ phases }) => seconds(phases.totalUs),
   },
@@ -138,6 +142,21 @@ const FAMILIES: readonly ProbeFamily[] = [
         : { labels: { version: tlsVersion.replace('TLSv', 'TLS ') }, value: 1 },
   },
   {
+    name: 'trustmonitor_step_success',
+    help: 'Whether a step of a journey or a browser check passed; absent if it did not run.',
+    read: perStep(({ outcome }) => Number(outcome === 'up')),
+  },
+  {
+    name: 'trustmonitor_step_duration_seconds',
+    help: 'How long a step took.',
+    read: perStep(({ phases }) => seconds(phases.totalUs)),
+  },
+  {
+    name: 'trustmonitor_step_http_status_code',
+    help: "Status of a step's HTTP answer; absent without one.",
+    read: perStep(({ status }) => status),
+  },
+  {
     name: 'trustmonitor_plugin_measurement',
     help: 'What a plugin, a browser or a ping measured: in seconds, bytes, percent or a custom unit, as `unit` says.',
     read: ({ measurements }) =>
@@ -163,9 +182,13 @@ export function probeFamilies(probes: readonly ShownProbe[]): Family[] {
   return FAMILIES.map((family) => gauge(family.name, family.help, samplesOf(probes, family)));
 }
 
-function* samplesOf(probes: readonly ShownProbe[], { only, read }: ProbeFamily): Iterable<Sample> {
-  for (const { monitor, region, kind, seen } of probes) {
+function* samplesOf(
+  probes: readonly ShownProbe[],
+  { only, isResponseTime, read }: ProbeFamily,
+): Iterable<Sample> {
+  for (const { monitor, region, kind, isTimed, seen } of probes) {
     if (only !== undefined && kind !== only) continue;
+    if (isResponseTime && !isTimed) continue;
     const readings = read(seen);
     for (const reading of isMany(readings) ? readings : [readings]) {
       if (reading !== null) yield withLabels(reading, { monitor, region });
@@ -180,6 +203,15 @@ function isMany(readings: Reading | readonly Reading[]): readings is readonly Re
 function withLabels(reading: Sample | number, labels: Labels): Sample {
   if (typeof reading === 'number') return { labels, value: reading };
   return { ...reading, labels: { ...labels, ...reading.labels } };
+}
+
+/** A browser check's steps may have equal names, so `position` tells them apart. */
+function perStep(read: (step: Step) => number | null): ProbeFamily['read'] {
+  return ({ steps }) =>
+    steps.map((step, i) => {
+      const value = step.outcome === 'abstain' ? null : read(step);
+      return value === null ? null : { labels: { step: step.name, position: `${i + 1}` }, value };
+    });
 }
 
 function phase(name: string, us: number | null = null): Sample | null {

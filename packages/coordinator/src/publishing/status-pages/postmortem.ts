@@ -1,10 +1,9 @@
 /** The first draft of a post-mortem. It holds only what is public already, so no internal note leaks. */
-import type { Uuid7 } from '@trustmonitor/protocol';
+import { escapeMarkdown, type Uuid7 } from '@trustmonitor/protocol';
 import { found } from '../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { requireStatusPage } from './definitions/directory.ts';
 import { wordsOf, type Words } from './languages/index.ts';
-import { escapeMarkdown } from './render/markdown.ts';
 import { selectMembers } from './tables/groups-table.ts';
 import { selectPageRules } from './tables/status-pages-table.ts';
 import type { Reach } from '../../platform/teams/index.ts';

@@ -112,14 +112,20 @@ test('a reader learns nothing that it may not read, and cannot confirm a secret'
   await changed('apply', file(2));
   const blind = await changed('plan', file(1), await tokenWith('monitors:read'));
   expect(blind).toMatchObject({ 'channel own': [], 'routing routing': [], 'status_page main': [] });
-  expect(await changed('plan', file(2), await tokenWith('read'))).toEqual({
-    'channel ops': [hidden('url')],
-    'channel chat': [hidden('url')],
-    'channel own': [hidden('url'), hidden('headers')],
-    'channel push': [hidden('url'), hidden('topic')],
-    'monitor shop': [hidden('http.auth.token')],
-    'status_page main': [hidden('password')],
-  });
+  const reader = await tokenWith('read');
+  const [right, wrong] = [file(2), JSON.stringify(file(2)).replaceAll('hush', 'hash')];
+  const { body } = await call('plan', right, reader);
+  expect((await call('plan', JSON.parse(wrong) as object, reader)).body).toEqual(body);
+  const all = [...body.changes, ...(body.resources ?? [])];
+  expect(all.flatMap(({ fields = [] }) => fields)).toEqual([]);
+  expect(all.flatMap(({ id, notCompared }) => (notCompared ? [[id, notCompared]] : []))).toEqual([
+    ['shop', ['http.auth.token']],
+    ['ops', ['url']],
+    ['chat', ['url']],
+    ['own', ['url', 'headers']],
+    ['push', ['url', 'topic']],
+    ['main', ['password']],
+  ]);
 });
 
 test('a fault in the last section leaves all the others unchanged', async () => {

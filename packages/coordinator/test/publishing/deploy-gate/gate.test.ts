@@ -25,7 +25,7 @@ import { objectivesAbout } from '../../../src/alerting/slo/objectives.ts';
 import { GateStats } from '../../../src/publishing/deploy-gate/stats.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { selectGateView } from '../../../src/publishing/deploy-gate/gate-table.ts';
-import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency.ts';
+import { measureLatency, selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency.ts';
 import { insertResults, insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import { selectLevelledMonitors } from '../../../src/alerting/slo/slos-table.ts';
 import {
@@ -282,6 +282,33 @@ describe('its data', () => {
     expect(await of(120_000)).toEqual([2, 1, 1]);
     const { counts, monitors } = await selectLatencyDelta(database, ['other'], 120_000);
     expect([counts, monitors.size]).toEqual([[], 0]);
+  });
+
+  test('a rare monitor widens only its own window, and a closed port has no latency', async () => {
+    const answer = async (monitor: string, agoMs: number, totalUs: number) => {
+      const closedAtMs = Date.now() - agoMs;
+      const id = newId(closedAtMs - 5);
+      const round = { id, monitor, openedAtMs: closedAtMs - 5, closedAtMs, verdict: 'up' } as const;
+      await insertRounds(database, [roundRow(round)]);
+      const known = resultOf({ round: id, monitor, outcome: 'up' });
+      await insertResults(
+        database,
+        batchOf({ ...known, phases: { ...known.phases, totalUs } }).rows,
+      );
+    };
+    const port = { type: 'tcp', url: undefined, host: 'db.example', port: 1, expect: 'down' };
+    for (const [id, more] of Object.entries({ often: {}, hourly: { interval: '1h' }, port }))
+      await insertMonitor(database, id, { ...more, labels: { service: 'mixed' } });
+    await answer('often', 1_200_000, 9_000_000);
+    await answer('hourly', 1_800_000, 200_000);
+    await answer('port', 1_000, 5_000_000);
+    for (let i = 0; i < 10; i++) await answer('often', 1_000 + i, 100_000);
+    const { monitors } = await selectGateView(database, 'service', 'mixed', 9);
+    const watched = monitors.map((one) => ({ ...one, verdict: 'up' as const }));
+    const latency = await measureLatency(database, watched);
+    expect(latency?.samples).toBe(11);
+    expect(latency?.p99Us).toBeLessThan(250_000);
+    expect(await measureLatency(database, watched.slice(-1))).toBeNull();
   });
 
   test('a decision is a leaf of the log, served by its digest, and never changed', async () => {

@@ -99,6 +99,44 @@ describe('a monitor’s metrics', () => {
     expect(await read(`probe_failure_info{${eu},class="server_error"}`)).toBeNull();
   });
 
+  test('have its name, type, group and labels, and each step of a journey', async () => {
+    network.behave('order', (job, agent) => {
+      const result = agent.resultOf(job);
+      const step = {
+        name: 'pay',
+        outcome: 'up',
+        timeoutMs: 1_000,
+        status: 201,
+        failure: null,
+      } as const;
+      const steps = [{ ...step, phases: result.phases }];
+      return [{ ...result, v: 2, warnings: [], timeoutMs: 1_000, steps }];
+    });
+    const labels = { 'on-call': 'a', on_call: 'b', prod: '' };
+    await network.api.create('order', { name: 'An "order"', group: 'Shop', labels });
+    const described = 'monitor="order",name="An \\"order\\"",type="http",group="Shop"';
+    const own = 'label_on_call="b",label_prod="true",label_on_call_conflict1="a"';
+    await reads(`trustmonitor_monitor_info{${described},${own}}`, 1);
+    const step = '{monitor="order",region="eu",step="pay",position="1"}';
+    await reads(`trustmonitor_step_success${step}`, 1);
+    expect(await read(`trustmonitor_step_duration_seconds${step}`)).toBe(0.012);
+    expect(await read(`trustmonitor_step_http_status_code${step}`)).toBe(201);
+  });
+
+  test('have no response time with expect: down', async () => {
+    network.voteAll('closed', 'up');
+    const closed = {
+      type: 'tcp',
+      url: undefined,
+      host: 'db.example',
+      port: 1,
+      expect: 'down',
+    } as const;
+    await network.api.create('closed', closed);
+    await reads('probe_success{monitor="closed",region="eu"}', 1);
+    expect(await read('probe_duration_seconds{monitor="closed",region="eu"}')).toBeNull();
+  });
+
   test('are offered as Uptime Kuma’s, with the token as a password', async () => {
     network.behave('kuma', (job, agent) => [
       agent.resultOf(job, { response: { ...seenOverTls, status: 200 } }),

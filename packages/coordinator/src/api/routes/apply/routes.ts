@@ -18,6 +18,7 @@ import { PLAN_BODY, readPlanLines } from './read-plan.ts';
 import { validateInSlices } from './validate-plan.ts';
 import { applyPlan } from '../../../manage/apply/apply.ts';
 import { Plan, scopesToApply } from '../../../manage/apply/plan.ts';
+import { withUnsetAsText } from '../../../manage/apply/unset-secrets.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { recordConfirmed } from '../../../notifying/self-monitoring/notices/paging-gaps.ts';
 import { confirmsGaps, refusesGaps, requireNoGaps, showTo } from '../../http/gap-review.ts';
@@ -42,7 +43,7 @@ export function planRoutes(app: Router, context: ApiContext): void {
     summary: 'Preview the changes that an apply would make',
     description:
       'For a token that may not write a resource, one with a secret value is always ' +
-      `an \`update\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
+      `an \`update\` with \`notCompared\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
     querystring: Type.Object({
       replay: Type.Optional(
         Type.Boolean({ description: 'False: do not try the edits on the past. Default: true.' }),
@@ -52,7 +53,8 @@ export function planRoutes(app: Router, context: ApiContext): void {
     response: { 200: PlanResult },
     ...validation,
     handler: async (request) => {
-      const plan = await prepare(request, context);
+      const run = { ...describeRun(request, context), isPreview: true };
+      const plan = await Plan.prepare(database, withUnsetAsText(request.body), run);
       const result = await plan.preview(database);
       const gaps = showTo(request, await plan.foreseeGaps(database));
       const foreseen = withPaging(result, gaps, await plan.foreseePaging(database));
@@ -129,14 +131,6 @@ function requireToApply(request: PlanRequest, scope: Scope): void {
   if (!isTeams) requireScope(request, scope);
 }
 
-function prepare(
-  request: PlanRequest,
-  context: ApiContext,
-  onChecked?: (done: number) => void,
-): Promise<Plan> {
-  return Plan.prepare(context.database, request.body, describeRun(request, context), onChecked);
-}
-
 /** `onProgress`: how many monitors were checked or written so far. */
 async function applyRequest(
   request: PlanRequest,
@@ -144,7 +138,12 @@ async function applyRequest(
   onProgress: (step: ApplyStep, done: number) => void,
 ): Promise<PlanResult> {
   for (const scope of scopesToApply(request.body)) requireToApply(request, scope);
-  const plan = await prepare(request, context, (done) => onProgress('checked', done));
+  const plan = await Plan.prepare(
+    context.database,
+    request.body,
+    describeRun(request, context),
+    (done) => onProgress('checked', done),
+  );
   const opened = await plan.foreseeGaps(context.database);
   if (refusesGaps(request)) requireNoGaps(request, opened);
   const pagingNotes = await plan.foreseePaging(context.database);

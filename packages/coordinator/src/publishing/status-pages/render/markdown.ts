@@ -50,11 +50,7 @@ export function dropEmptySections(text: string): string {
 
 export const renderMarkdown = (text: string): Markup => new Markup(parser.render(text).trim());
 
-/** Markdown that renders as this line of plain text. An address in it is still linked, but shows where it leads. */
-export const escapeMarkdown = (text: string): string =>
-  text.replace(/[\\`*_[\]<>&~|#]|^[-+=]|(?<=^\d+)[.)]/g, '\\$&');
-
-/** The same as plain text: without marks, and with a link's address after its words. */
+/** Markdown as plain text: without marks, and with a link's address after its words. */
 export function stripMarkdown(text: string): string {
   /** For each open list, the number of its next item; null for bullets. */
   const next: (number | null)[] = [];
