@@ -238,6 +238,7 @@ export class Assignment {
     const had = this.#outletsBefore.get(outlet.key)?.client ?? null;
     if ('where' in outlet && outlet.client !== undefined) {
       const { client, where } = outlet;
+      if (client !== null && client === had) this.#requireNotAway(outlet, client);
       if (client === null || client === had || this.#clients.has(client)) return client;
       throw refuseUnknown(client, where);
     }
@@ -254,17 +255,34 @@ export class Assignment {
     return others.length === 0 ? client : null;
   }
 
-  /** Whether an edit adds nothing from outside its client. Throws if leaving the client would publish a monitor that has left. */
+  /** An edit repeats the client that it has read. Pointed at another group, the outlet would silently show nothing. */
+  #requireNotAway(outlet: WrittenOutlet, client: string): void {
+    const rule = findRule(outlet.selectors);
+    const before = findRule(this.#outletsBefore.get(outlet.key)?.selectors ?? []);
+    if (rule === undefined || isDeepStrictEqual(rule, before)) return;
+    const owners = new Set(this.#listMatching(rule).map(({ id }) => this.monitors.get(id)));
+    if (owners.size === 0 || owners.has(client)) return;
+    const message = `${outlet.key} belongs to the client ${client}, which has no monitor in ${nameRule(rule)}`;
+    const hint = `Write client: ${this.#findByRule(rule)?.id ?? null} to show those monitors.`;
+    throw invalidInput(outlet.where, message, hint);
+  }
+
+  /** Whether an edit adds nothing from outside its client. Throws if leaving the client would show it another's monitor. */
   #staysWithin(outlet: WrittenOutlet, client: string): boolean {
     const before = this.#outletsBefore.get(outlet.key);
     const foreign = this.#listSelected(outlet).filter(({ id }) => this.monitors.get(id) !== client);
     const wasHidden = (one: Selectable): boolean =>
       before !== undefined && selects(widen(before), one);
     const [hidden, added] = [foreign.find(wasHidden), foreign.find((one) => !wasHidden(one))];
-    if (hidden === undefined || added === undefined) return added === undefined;
+    if (added === undefined) return true;
+    const others = outlet.isListed
+      ? []
+      : foreign.filter(({ id }) => this.monitors.get(id) !== null);
+    const exposed = hidden ?? others[0];
+    if (exposed === undefined) return false;
     throw invalidInput(
       outlet.where,
-      `${outlet.key} belongs to the client ${client}, and selects ${added.id} and ${hidden.id}, which do not`,
+      `${outlet.key} belongs to the client ${client}, and selects monitors that do not, such as ${exposed.id}`,
       `Write client: ${client} to leave them out, or client: null to show them.`,
     );
   }

@@ -14,9 +14,11 @@ test('every kind whose schema has a selector describes it, and is reviewed', () 
   const selecting = RESOURCE_KINDS.filter(({ input }) => JSON.stringify(input).includes(selector));
   // A personal channel shares the schema of a channel, but refuses `only`.
   const names = selecting.map(({ name }) => name).filter((name) => name !== 'personal_channel');
-  expect(RESOURCE_KINDS.filter((kind) => 'mapSelectors' in kind).map(({ name }) => name)).toEqual(
-    names,
-  );
+  // A client's selector has no `monitors`, and loses none: it only gives new ones their client.
+  expect(RESOURCE_KINDS.filter((kind) => 'mapSelectors' in kind).map(({ name }) => name)).toEqual([
+    'client',
+    ...names,
+  ]);
   expect(RESOURCES.filter(({ references }) => references)).toEqual(REFERRING);
   expect(new Set(['routing', 'monitor', ...REFERRING.map(({ kind }) => kind.name)])).toEqual(
     new Set(names),

@@ -116,6 +116,11 @@ const replaced = {
 test.for([
   ['leaves open whether', { monitors: moved, outlets: follow(PAGE) }],
   ['leaves open whether', replaced],
+  ['that do not, such as roses', { outlets: [outlet(PAGE, { monitors: ['bread', 'roses'] })] }],
+  [
+    'has no monitor in Florist',
+    { outlets: [outlet(SLA, inGroup('Florist'), { client: 'bakery' })] },
+  ],
   ['there is no client typo', { monitors: [site('bread', 'Bakery', { client: 'typo' })] }],
   [
     'but the group or label of the client florist',
