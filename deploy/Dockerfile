@@ -23,6 +23,7 @@ FROM scratch AS sbom
 COPY --from=build /opt/trustmonitor/trustmonitor.cdx.json /
 
 FROM node:${NODE} AS system
+# Any user id may create the data folder, which is private, in a new volume.
 # Copying ping removes its file capability, so it uses datagram sockets and works when all capabilities
 # are dropped. mtr gets the one capability that traceroutes need, and no program stays setuid.
 RUN apt-get update \
@@ -32,7 +33,7 @@ RUN apt-get update \
  && setcap cap_net_raw+ep /usr/bin/mtr-packet \
  && rm -rf /var/lib/apt/lists/* /usr/local/lib/node_modules/npm /usr/local/bin/npm /usr/local/bin/npx \
  && useradd --uid 10001 --home-dir /var/lib/trustmonitor --no-create-home --no-log-init trustmonitor \
- && install -d -o 10001 -g 10001 -m 700 /var/lib/trustmonitor \
+ && install -d -o 10001 -g 10001 -m 1777 /var/lib/trustmonitor \
  && ln -s /opt/trustmonitor/packages/cli/bin/trustmonitor.js /usr/local/bin/trustmonitor
 ENV NODE_ENV=production
 WORKDIR /var/lib/trustmonitor

@@ -12,7 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import { parseArgs, promisify } from 'node:util';
 import { writeArchive } from '../../packages/supervisor/src/backup/archive.ts';
 import { entriesOf, FORMAT } from '../../packages/supervisor/src/backup/contents.ts';
-import { ensureBackupKey } from '../../packages/supervisor/src/backup/key.ts';
+import { ensureBackupKey } from '../../packages/supervisor/src/stack/backup-key.ts';
 import { pathsOf } from '../../packages/cli-base/src/data-folder/paths.ts';
 import { withSnapshot } from '../../packages/coordinator/src/platform/backups/index.ts';
 import { DAY_MS, startServer, withDatabase } from './database.mjs';

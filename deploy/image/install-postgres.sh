@@ -13,7 +13,8 @@ for package in *.deb; do
   dpkg-deb --field "$package" > "/var/lib/dpkg/status.d/${package%%_*}"
   dpkg-deb --field "$package" Depends | tr , '\n' >> depends
 done
-apt-get satisfy --yes --no-install-recommends "$(grep -E '^ ?(z?lib|tzdata)' depends | grep -v libllvm | paste -sd,)"
+# With libnss-wrapper, initdb runs as a user id that has no name here, such as a NAS's own.
+apt-get satisfy --yes --no-install-recommends libnss-wrapper "$(grep -E '^ ?(z?lib|tzdata)' depends | grep -v libllvm | paste -sd,)"
 
 home=/usr/lib/postgresql/$major
 ln -s "$home/bin/psql" "$home/bin/pg_dump" "$home/bin/pg_restore" /usr/local/bin/

@@ -1094,6 +1094,15 @@ CREATE TABLE coordinator_state (
   CONSTRAINT coordinator_state_pkey PRIMARY KEY (name)
 );
 
+CREATE TABLE dead_man_switch (
+  only_row boolean NOT NULL DEFAULT true,
+  sealed_url text NOT NULL,
+  CONSTRAINT dead_man_switch_pkey PRIMARY KEY (only_row),
+  CONSTRAINT dead_man_switch_only_row_check CHECK (only_row)
+);
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON dead_man_switch FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON dead_man_switch FOR EACH STATEMENT EXECUTE FUNCTION count_change();
+
 CREATE TABLE declared_incident (
   id uuid NOT NULL DEFAULT uuid7(),
   page text NOT NULL,
@@ -2067,6 +2076,15 @@ CREATE TABLE recovered_record (
   envelope jsonb NOT NULL,
   CONSTRAINT recovered_record_pkey PRIMARY KEY (digest),
   CONSTRAINT recovered_record_digest_check CHECK (octet_length(digest) = 32)
+);
+
+CREATE TABLE recovery_file (
+  only_row boolean NOT NULL DEFAULT true,
+  backup_key_digest text NOT NULL,
+  root_key_id text NOT NULL,
+  confirmed_at timestamp with time zone NOT NULL,
+  CONSTRAINT recovery_file_pkey PRIMARY KEY (only_row),
+  CONSTRAINT recovery_file_only_row_check CHECK (only_row)
 );
 
 CREATE TABLE region_location (

@@ -83,8 +83,12 @@ export const LONG_JUDGES = {
   socat: 'socat',
 };
 
-/** Libraries that a package only recommends. */
-const LIBRARIES = { gcc: ['libc6-dev'], 'monitoring-plugins-standard': ['libpq5'] };
+/** Libraries that a package only recommends, or that its tests load. */
+const LIBRARIES = {
+  gcc: ['libc6-dev'],
+  podman: ['libnss-wrapper'],
+  'monitoring-plugins-standard': ['libpq5'],
+};
 
 /**
  * Says that tests will be skipped, because an installation failed or is not possible.

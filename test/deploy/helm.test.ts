@@ -142,7 +142,7 @@ test('every coordinator and agent setting is either set or configurable', () => 
   // Secrets are mounted as files. Settings received on joining are in the agent's folder.
   const never = ['DATABASE_URL', 'TM_GLOBALPING_TOKEN', 'TM_OPA_TOKEN', 'TM_OIDC_CLIENT_SECRET'];
   // The root key stays out of the cluster.
-  never.push('TM_ROOT_KEY_FILE');
+  never.push('TM_ROOT_KEY_FILE', 'TM_BACKUP_KEY_FILE');
   // Only `up` has a demo.
   never.push('TM_DEMO_URL', 'TM_DEMO_SECRET_FILE', 'TM_DEMO_END_FILE');
   // Only the supervisor of `up` reads it.

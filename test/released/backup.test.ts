@@ -11,7 +11,7 @@ import { Encrypter, identityToRecipient } from 'age-encryption';
 import pg from 'pg';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
-import { createBackupKey } from '../../packages/supervisor/src/backup/key.ts';
+import { createBackupKey } from '../../packages/supervisor/src/stack/backup-key.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { succeed } from '../support/installed.ts';
 import { sampleFirst } from '../support/long-run.ts';

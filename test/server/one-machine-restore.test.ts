@@ -22,7 +22,7 @@ afterAll(() =>
 );
 
 const [KEY, ROOT_KEY, ROOT_FILE] = [at('backup.key'), at('root.key'), at('root.json')];
-await copyFile(at('first/etc/trustmonitor/offline/backup.key'), KEY);
+await copyFile(data('first', 'backup.key'), KEY);
 await copyFile(at('first/etc/trustmonitor/offline/root.key'), ROOT_KEY);
 await copyFile(data('first', 'root.json'), ROOT_FILE);
 const outages = new AskedOutages({ api, rootFile: ROOT_FILE });

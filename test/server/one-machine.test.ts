@@ -218,7 +218,7 @@ describe.skipIf(because('it needs root, chromium, nginx and tinyproxy', isMissin
 
     test('both agents are back after a restore, and evidence goes on', async () => {
       await server(['backup', at('saved.age')]);
-      const keys = ['--key', at('server/etc/trustmonitor/offline/backup.key')];
+      const keys = ['--key', at('server/var/lib/trustmonitor/backup.key')];
       keys.push('--root-key', at('server/etc/trustmonitor/offline/root.key'));
       await server(['restore', at('saved.age'), '--replace', ...keys]);
       await until('both regions', async () => {

@@ -91,16 +91,15 @@ let witnessed: string;
 
 test('a new server backs itself up, and doctor says what is left to do', async () => {
   const offline = at('first/etc/trustmonitor/offline');
-  expect(network.said).toContain(`backup key off this machine, too: ${offline}/backup.key`);
+  expect(network.said).toContain('until the recovery file has left this machine');
   await until('the first backup', async () => (await backupStatus())?.last);
   const before = await doctor('first');
   expect(before).toMatch(/warn +backup +made .*, read back, still on the same disk/);
-  expect(before).toContain('backup.key has not been taken off this machine');
+  expect(before).toMatch(/fail +recovery file/);
 
-  await rename(`${offline}/backup.key`, KEY);
+  await copyFile(data('first', 'backup.key'), KEY);
   await rename(`${offline}/root.key`, ROOT_KEY);
   await copyFile(data('first', 'root.json'), ROOT_FILE);
-  expect(await doctor('first')).not.toContain('backup.key');
 
   await network.join(canary.url);
   await api.call('PUT', '/v1/channels/ops', { id: 'ops', type: 'webhook', url: receiver.url });

@@ -134,7 +134,7 @@ test('a backup from before the rename brings back running agents, and one that s
     );
   }
   await agent('ap-south', 'stop');
-  const key = at('server/etc/trustmonitor/offline/backup.key');
+  const key = at('server/var/lib/trustmonitor/backup.key');
   expect(
     await trustmonitor('server', 'restore', at('before.age'), '--key', key, '--replace', ...SERVER),
   ).toEqual(ended(0, /server is ready/));

@@ -9,7 +9,7 @@
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { identityOf, makeCertificate } from '@trustmonitor/servers';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { createBackupKey } from '../../packages/supervisor/src/backup/key.ts';
+import { createBackupKey } from '../../packages/supervisor/src/stack/backup-key.ts';
 import { NOT_BUILT } from '../released/program.ts';
 import { VERSIONS } from '../released/recorded.ts';
 import { sharedClock } from './support/clock.ts';
@@ -34,7 +34,7 @@ const REGIONS = ['eu-west', 'us-east', 'ap-south'];
 const DATA = '/var/lib/trustmonitor';
 const AGENT_FILE = '/var/lib/trustmonitor-agent/agent.json';
 const INSTALL = 'sudo trustmonitor server install --url https://monitor.example';
-const RESTORE = 'trustmonitor server restore --root-key offline/root.key --key offline/backup.key';
+const RESTORE = 'trustmonitor server restore --key offline/recovery.txt';
 const AGENT_SETTINGS = 'TM_ALLOW_TARGETS=10.77.0.0/24\nTM_CANARIES=tcp://hub.example:14000\n';
 const SHOP = `apiVersion: trustmonitor/v1
 monitors: [{ name: Shop, url: 'http://hub.example:8222/varz', interval: 5s, mode: all }]`;
@@ -98,7 +98,7 @@ test('two commands on the server and one on each agent lead to a verdict of thre
     `${INSTALL} ${options} --region eu-west=hetzner us-east=aws ap-south=ovh > said 2>&1 &`,
   );
   const lines = await eventually(server, 'cat said', /Waiting for the agents|error/);
-  expect(lines).toContain('Move the root key');
+  expect(lines).toContain('trustmonitor recovery download');
   await Promise.all(
     REGIONS.map(async (region) => {
       const line = new RegExp(`# ${region}\n(.*)`).exec(lines)?.[1] ?? 'false';
@@ -112,7 +112,8 @@ test('two commands on the server and one on each agent lead to a verdict of thre
     `First verdict after ${Math.round((performance.now() - began) / 1_000)} s\n`,
   );
   await server.put('/root/monitors.yaml', MONITORS);
-  await server.sh('trustmonitor apply monitors.yaml; mv /etc/trustmonitor/offline .');
+  await server.sh(`trustmonitor apply monitors.yaml; trustmonitor recovery download > recovery.txt
+    mv /etc/trustmonitor/offline . && mv recovery.txt offline`);
 });
 
 test('curl trusts the certificate from ACME, and the database is the distribution’s', async () => {
@@ -313,15 +314,12 @@ test('a backup of a week ago is restored, with the renewal that followed it', as
   expect(await server.sh('trustmonitor log audit --root root.json')).toContain('PASSED');
 }, 600_000);
 
-test('an outage on day 366 is notified, and verifies after the late renewal', async () => {
+test('an outage on day 366 is notified, and verifies without a renewal', async () => {
   await server.sh('trustmonitor server stop');
   await clock!.age(366 * DAY_MS);
   await server.sh('trustmonitor server restart');
   const incident = await nextOutage(hub, server);
-  await verifies(server, incident, /keyring\.expiry/);
-  await expect(server.sh('trustmonitor keys renew')).rejects.toThrow('with --root-key FILE');
-  await server.sh('trustmonitor keys renew --root-key offline/root.key');
-  await verifies(server, incident, /(?=[^]*renewed late)[^]*PASSED/);
+  await verifies(server, incident, /PASSED/);
 }, 600_000);
 
 test('server and agent are removed, and only the server’s data stays', async () => {

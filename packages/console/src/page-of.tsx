@@ -48,6 +48,9 @@ const AccountPage = lazyPage(async () => (await import('./people/account.tsx')).
 
 const SettingsPage = lazyPage(async () => (await import('./settings/settings.tsx')).SettingsPage);
 const AuditPage = lazyPage(async () => (await import('./settings/audit.tsx')).AuditPage);
+const RecoveryPage = lazyPage(
+  async () => (await import('./diagnostics/recovery.tsx')).RecoveryPage,
+);
 const DiagnosticsPage = lazyPage(
   async () => (await import('./diagnostics/diagnostics.tsx')).DiagnosticsPage,
 );
@@ -112,6 +115,7 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   account: AccountPage,
   settings: SettingsPage,
   diagnostics: DiagnosticsPage,
+  recovery: RecoveryPage,
   audit: AuditPage,
   'status-pages': StatusPagesPage,
   'new-status-page': () => <StatusPageEditor id={null} />,

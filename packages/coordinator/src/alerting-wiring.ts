@@ -23,7 +23,7 @@ import { StoreSwitch } from './notifying/in-memory/store-switch.ts';
 import { type Unstored, orGiveUp } from './notifying/in-memory/unstored.ts';
 import { linksOf } from './messages/links.ts';
 import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
-import { DeadMan } from './notifying/self-monitoring/dead-man.ts';
+import { DeadMan, type DeadManDeps } from './notifying/self-monitoring/dead-man.ts';
 import { DirectNotices } from './notifying/self-monitoring/notices/direct-notices.ts';
 import type { FiringNotice } from './notifying/self-monitoring/notices/notices.ts';
 import {
@@ -268,15 +268,19 @@ async function openWatch(
 /** An external service alerts when the pings stop. They begin once the self-check has passed. */
 export function openDeadMan(
   { pool, bus, log }: Common,
-  { deadMan: settings }: CoordinatorConfig,
+  { deadMan: setting, deadManIntervalMs: intervalMs }: CoordinatorConfig,
   closing: AsyncDisposableStack,
   { loop, own }: { readonly loop: DecisionLoop; readonly own: SelfMonitoring | null },
+  stored: DeadManDeps['target'],
 ): void {
-  if (settings === null) return;
-  const { url, authorization, intervalMs } = settings;
   const database = pool.inLane('notifying');
   const idle = async () => own?.failing ?? whyIdle({ database, bus, loop });
-  const deadMan = new DeadMan({ url, authorization, intervalMs, whyIdle: idle, log });
+  const deadMan = new DeadMan({
+    target: () => setting ?? stored(),
+    intervalMs,
+    whyIdle: idle,
+    log,
+  });
   closing.defer(() => deadMan.stop());
   if (own === null) deadMan.start();
   else own.check.onFirstPass = () => deadMan.start();

@@ -12,7 +12,6 @@ import {
   MAX_AUTHORITIES,
 } from '@trustmonitor/protocol';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
-import type { DeadManSettings } from './notifying/self-monitoring/dead-man.ts';
 import type { GateSettings } from './publishing/deploy-gate/gate.ts';
 import { readStages } from './publishing/deploy-gate/stages-file.ts';
 import { readLimits } from './api/http/rate-and-size-limits.ts';
@@ -35,6 +34,7 @@ import {
   urlTemplateAmong,
   valueOf,
   wholeNumber,
+  type Endpoint,
   type Environment,
 } from './platform/runtime/environment.ts';
 import type { Retention } from './platform/retention-periods.ts';
@@ -100,7 +100,8 @@ export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   /** Where a copy of the channels is kept for the supervisor. */
   readonly channelsFile?: string | null;
   /** The dead man's switch; null if it is off. */
-  readonly deadMan: DeadManSettings | null;
+  readonly deadMan: Endpoint | null;
+  readonly deadManIntervalMs: number;
   readonly logLevel: string;
 }
 
@@ -164,16 +165,14 @@ export function readConfig(env: Environment): CoordinatorConfig {
     dashboardUrlTemplate: () => urlTemplate(env, 'TM_DASHBOARD_URL_TEMPLATE', '{monitor}'),
     logsUrlTemplate: () => urlTemplateAmong(env, 'TM_LOGS_URL_TEMPLATE', PLACEHOLDERS),
     tracesUrl: () => tracesUrl(env),
-    metrics: () =>
-      readAll({
-        isPublic: () => oneOf(env, 'TM_METRICS_PUBLIC', ['0', '1']) === '1',
-        monitors: () => wholeNumber(env, 'TM_METRICS_MONITORS', MAX_METRICS_MONITORS),
-      }),
+    metrics: () => metrics(env),
     remoteWrite: () => remoteWrite(env),
     watchedDisk: () => given(env, 'TM_WATCH_DISK') ?? null,
     stateFile: () => given(env, 'TM_STATE_FILE') ?? null,
+    backupKeyFile: () => given(env, 'TM_BACKUP_KEY_FILE') ?? null,
     channelsFile: () => given(env, 'TM_CHANNELS_FILE') ?? null,
-    deadMan: () => deadMan(env),
+    deadMan: () => endpoint(env, 'TM_DEADMAN_URL'),
+    deadManIntervalMs: () => intervalMsOf(env, 'TM_DEADMAN_INTERVAL', LONGEST_BEAT_S),
     demo: () => demo(env),
     demoEndFile: () => given(env, 'TM_DEMO_END_FILE') ?? null,
     gate: () =>
@@ -260,11 +259,11 @@ const LONGEST_BEAT_S = 86_400;
 /** Prometheus marks a series stale after five minutes. */
 const LONGEST_WRITE_S = 240;
 
-function deadMan(env: Environment): DeadManSettings | null {
-  const intervalMs = intervalMsOf(env, 'TM_DEADMAN_INTERVAL', LONGEST_BEAT_S);
-  const target = endpoint(env, 'TM_DEADMAN_URL');
-  return target && { ...target, intervalMs };
-}
+const metrics = (env: Environment): CoordinatorConfig['metrics'] =>
+  readAll({
+    isPublic: () => oneOf(env, 'TM_METRICS_PUBLIC', ['0', '1']) === '1',
+    monitors: () => wholeNumber(env, 'TM_METRICS_MONITORS', MAX_METRICS_MONITORS),
+  });
 
 function natsAdvertise(env: Environment, ownUrl: () => string): string {
   const named = given(env, 'TM_NATS_ADVERTISE') ?? required(env, 'TM_NATS_URL');

@@ -7,6 +7,7 @@ import type { CoordinatorConfig } from './config.ts';
 import { answerKeepalives } from './core/agents/keepalives.ts';
 import type { Decisions } from './core/rounds/decisions.ts';
 import type { ReceivedBatch } from './core/votes/verify-batch.ts';
+import { KeyRingRenewer } from './fleet/regions/renew-key-ring.ts';
 import { openAlerting, openDeadMan, type Alerting, type Lasting } from './alerting-wiring.ts';
 import { openFleet, openVoters } from './fleet-wiring.ts';
 import { wireLoop, type LoopListeners, type WiredLoop } from './loop-wiring.ts';
@@ -138,6 +139,7 @@ async function start(
     chats,
     alerting.chatEditor,
     new AgentUpgrader({ database, bus, keyRings, roster, drains, clock, log }),
+    new KeyRingRenewer({ ...common, roster, settings: config }),
     new CatchUp({ ...common, repeaters, lagMs }),
     ...notifyingTasks(common, config, { direct, onQueued, clocks, own, chats, roster }, mail),
   ];
@@ -169,7 +171,7 @@ async function start(
   await launch(alerting.dependencies, closing);
   await launch(stores, closing);
   own?.start(closing);
-  openDeadMan(common, config, closing, { loop, own });
+  openDeadMan(common, config, closing, { loop, own }, () => fleet.lastResort.storedSwitch);
 
   // The API starts last, when everything that it serves is ready.
   const parts = { loop, anomalies, fleet, alerting, borrowed, listening };

@@ -29,23 +29,12 @@ export interface Fleet {
 }
 
 export async function openFleet(
-  {
-    database,
-    bus,
-    me,
-    keyRings,
-    credentials,
-    connectionCounts,
-    enrolment,
-    secretBox,
-    apiUrl,
-    calm,
-    clock,
-    log,
-  }: Common,
+  common: Common,
   { formerHosts = [], natsAdvertise: natsUrl }: CoordinatorConfig,
   { time, restart, closing }: Run,
 ): Promise<Fleet> {
+  const { database, bus, me, keyRings, credentials, connectionCounts, enrolment } = common;
+  const { secretBox, apiUrl, calm, clock, log } = common;
   const drains = await launch(new DrainPoller({ database, calm, clock, log }), closing);
   await drains.look();
   const clocks = new ClockSkewDetector({
@@ -70,7 +59,7 @@ export async function openFleet(
       recoverRings(agent, { database, bus, keyRings, secretBox, clock, log }),
     log,
   });
-  const lastResort = new LastResortAssigner({ database, secretBox, roster, apiUrl, clock, log });
+  const lastResort = new LastResortAssigner({ ...common, roster });
   const repeaters = new Repeaters(clock);
   await launch(clocks, closing);
   await launch(lastResort, closing);

@@ -45,6 +45,8 @@ test('applies defaults', () => {
     shards: 16,
     retention: { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 },
     deadMan: null,
+    deadManIntervalMs: 60_000,
+    backupKeyFile: null,
     remoteWrite: null,
     replicaUrl: null,
     gate: { stages: DEFAULT_STAGES, opa: null },
@@ -130,7 +132,6 @@ test('moves credentials in TM_DEADMAN_URL to Basic authentication', () => {
   expect(deadMan('https://us%40er:p%3Ass@beats.example/ping?k=%2f')).toEqual({
     url: 'https://beats.example/ping?k=%2f',
     authorization: `Basic ${Buffer.from('us@er:p:ss').toString('base64')}`,
-    intervalMs: 60_000,
   });
   const plain = 'https://beats.example';
   expect(deadMan(plain)).toMatchObject({ url: plain, authorization: null });

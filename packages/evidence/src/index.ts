@@ -313,3 +313,10 @@ export { logsRules } from './rule/logged.ts';
 export { intersection, outsideOf, overlap } from './uptime/spans.ts';
 export { availabilityOf, measureTimeline, sortSpans } from './uptime/timeline.ts';
 export type { Availability, Timeline, TimelineSpan } from './uptime/timeline.ts';
+export {
+  digestBackupKey,
+  formatRecoveryFile,
+  isRecoveryFile,
+  parseRecoveryFile,
+  proveRecoveryFile,
+} from './recovery-file.ts';

@@ -80,6 +80,7 @@ export const ERROR_CATALOGUE = {
   'backup.failed': { title: 'A backup could not be written or loaded', http: 500 },
   'backup.invalid': { title: 'Not a usable backup', http: 400 },
   'enrolment.unavailable': { title: 'This coordinator cannot enrol agents', http: 409 },
+  'recovery.unavailable': { title: 'This step must be done on the server', http: 409 },
   'evidence.pending': { title: 'The evidence is not complete yet', http: 409 },
   'evidence.withheld': { title: 'The signed file would name another client', http: 409 },
   'check.overdue': { title: 'A requested check has no result', http: 503 },

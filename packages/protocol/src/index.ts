@@ -338,3 +338,4 @@ export {
 } from './messages/value-problems.ts';
 export { readNumeral } from './values/numerals.ts';
 export { describeTimeToPage, REPLAYED_DAYS } from './monitors/time-to-page.ts';
+export { findBackupKey } from './values/backup-key.ts';

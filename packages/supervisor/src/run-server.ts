@@ -12,6 +12,7 @@ import {
   waitUntilReady,
 } from './stack/coordinator.ts';
 import { writeDatabaseState } from './stack/database-state.ts';
+import { notifyIfFailing } from './stack/failed-start.ts';
 import { DEFAULT_HTTP_ADDRESS, parseHttpAddress, urlOf } from './stack/http-address.ts';
 import { startBroker } from './stack/nats.ts';
 import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
@@ -23,7 +24,10 @@ import { POSTGRES_PORT } from './server/database-url.ts';
 import { findOwnAgent, startOwnAgent } from './server/own-agent.ts';
 import { keepCertificates } from './server/renewal.ts';
 
-export async function runServer(context: Context): Promise<void> {
+export const runServer = (context: Context): Promise<void> =>
+  notifyIfFailing(pathsOf(context.settings.dataDirectory), context, () => run(context));
+
+async function run(context: Context): Promise<void> {
   const { settings, terminal } = context;
   const host = hostOf(requirePublicUrl(settings.publicUrl));
   leaveToSystemd(settings.environment);

@@ -17,8 +17,6 @@ export interface Places {
   readonly authorities: string;
   /** Holds the root key until the operator moves it off the machine. */
   readonly rootKey: string;
-  /** A copy of the key of backups, until the operator moves it off the machine. */
-  readonly backupKey: string;
   /** The log of the process that has the root vouch for the first agents. */
   readonly vouchLog: string;
   readonly data: string;
@@ -77,7 +75,6 @@ function within(program: string, configuration: string) {
     settings: join(configuration, 'server.env'),
     authorities: join(configuration, 'server-ca.pem'),
     rootKey: join(configuration, 'offline/root.key'),
-    backupKey: join(configuration, 'offline/backup.key'),
     vouchLog: join(configuration, 'vouch.log'),
   };
 }

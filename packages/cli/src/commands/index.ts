@@ -26,6 +26,11 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'find problems in every part of the network',
       () => import('./server/doctor/doctor.ts'),
     ],
+    [
+      'recovery',
+      'prepare for the loss of the server',
+      () => import('./server/recovery/recovery.ts'),
+    ],
     ['demo', 'break and restore the demo target', () => import('./server/demo.ts')],
     ['server', 'install, back up and restore a server', () => import('./server/server.ts')],
     [

@@ -1,12 +1,11 @@
 /** Diagnostics: the health of the monitoring itself, and its keys. */
-import { summariseFindings, titleFinding, type Finding } from '@trustmonitor/protocol/diagnosis';
+import { summariseFindings, type Finding } from '@trustmonitor/protocol/diagnosis';
 import { useRead } from '../api/resource.ts';
-import { served } from '../base.ts';
-import { capitalised, duration, plural, withLocalTimes } from '../model/words.ts';
+import { capitalised, duration, plural } from '../model/words.ts';
 import { Facts, ErrorMessage, Loading, PageHead, Section } from '../parts/basics.tsx';
-import { Mark } from '../parts/mark.tsx';
 import { Ago } from '../parts/time.tsx';
 import { may, useSession } from '../session.tsx';
+import { Findings } from './findings.tsx';
 import { Keys } from './keys.tsx';
 import { readDiagnosis } from './read-diagnosis.ts';
 
@@ -29,12 +28,6 @@ export function DiagnosticsPage() {
     </>
   );
 }
-
-const LEVELS = {
-  fail: { tone: 'down', label: 'failing' },
-  warn: { tone: 'degraded', label: 'warning' },
-  ok: { tone: 'up', label: 'ok' },
-} as const;
 
 function SystemStatus() {
   const session = useSession();
@@ -66,41 +59,3 @@ function SystemStatus() {
     </Section>
   );
 }
-
-function Findings({ findings }: { readonly findings: readonly Finding[] }) {
-  return (
-    findings.length > 0 && (
-      <ul className="rows health">
-        {findings.map((finding, i) => (
-          <FindingRow key={i} {...finding} />
-        ))}
-      </ul>
-    )
-  );
-}
-
-function FindingRow({ name, level, seen, advice }: Finding) {
-  const { tone, label } = LEVELS[level];
-  return (
-    <li>
-      <Mark tone={tone} label={label} size={14} />
-      <b>{capitalised(titleFinding(name))}</b>
-      <div className="grow">
-        <p className="muted">{markUp(withLocalTimes(seen))}</p>
-        {advice !== null && <p>{markUp(capitalised(advice))}</p>}
-      </div>
-    </li>
-  );
-}
-
-/** A finding is plain text, with commands in backticks and runbooks by their paths. */
-const markUp = (text: string) =>
-  text.split(/(`[^`]+`|docs\/runbooks\/[\w.-]+\.md)/).map((part, i) => {
-    if (i % 2 === 0) return part;
-    if (part.startsWith('`')) return <code key={i}>{part.slice(1, -1)}</code>;
-    return (
-      <a key={i} href={served(part.slice('docs'.length))}>
-        the runbook
-      </a>
-    );
-  });

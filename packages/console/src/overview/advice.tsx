@@ -23,7 +23,26 @@ const NOT_PAGED = {
 /** Asks somebody who has just joined how alerts should reach them. It comes before any other advice. */
 export const JustJoined = createContext<ReactElement | null>(null);
 
-export function Advice({ regions }: { readonly regions: readonly RegionResource[] }) {
+interface Props {
+  readonly regions: readonly RegionResource[];
+}
+
+export function Advice({ regions }: Props) {
+  const { data } = useResource(useSession().scopes.includes('admin') ? '/v1/recovery' : null);
+  return (
+    <>
+      {data?.file?.isDemo === false && !data.isFinished && (
+        <p className="duty-warning">
+          This server is not prepared for the loss of its machine.{' '}
+          <Link to={paths.recovery}>Finish set-up</Link>
+        </p>
+      )}
+      <Dismissible regions={regions} />
+    </>
+  );
+}
+
+function Dismissible({ regions }: Props) {
   const { needsAccount, user } = useSession();
   const isResponder = useMay('incidents:write') && user !== undefined;
   const question = useContext(JustJoined);

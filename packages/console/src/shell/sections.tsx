@@ -75,6 +75,7 @@ const SECTIONS: readonly Section[] = [
       [paths.people, 'People'],
       [paths.settings, 'Server and tokens'],
       [paths.diagnostics, 'Diagnostics'],
+      [paths.recovery, 'Recovery', 'admin'],
       [paths.audit, 'Change history', 'audit:read'],
     ],
   },

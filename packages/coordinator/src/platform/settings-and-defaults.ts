@@ -59,6 +59,10 @@ const KEYS = {
   TM_ROOT_KEY_FILE: {
     what: 'A copy of the root key. While the file exists, the console can [add regions](agents.md#add-a-region).',
   },
+  TM_BACKUP_KEY_FILE: {
+    unset: 'set by `up` and the server',
+    what: '`backup.key`, for the [recovery file](backups.md#the-recovery-file).',
+  },
   TM_KEYRING_FILE: { unset: 'required', what: '`keyring.json`.' },
   TM_REPORT_KEY_FILE: { unset: 'required', what: '`coordinator-report.key`.' },
   TM_ADMIN_TOKEN_FILE: {

@@ -346,6 +346,7 @@ export async function testNetwork(
       tracesUrl: null,
       metrics: { isPublic: false, monitors: 2_000 },
       deadMan: null,
+      deadManIntervalMs: 60_000,
       remoteWrite: null,
       replicaUrl: null,
       gate: { stages: DEFAULT_STAGES, opa: null },

@@ -1,6 +1,13 @@
 export { nodeVerifier } from './verifier.ts';
 export { deriveSigner, generateSigner, type NodeSigner } from './signer.ts';
-export { isEncrypted, loadOrCreateSigner, loadSigner, saveSigner } from './key-file.ts';
+export {
+  isEncrypted,
+  isEncryptedPem,
+  loadOrCreateSigner,
+  loadSigner,
+  parseSigner,
+  saveSigner,
+} from './key-file.ts';
 export { readProofPage, readReportScript, readVerifyPage } from './page.ts';
 export { openTimestamp, pinnedAuthorities, readCertificates } from './timestamps.ts';
 export { timestampRequest, tokenOfResponse } from '../timestamp/token.ts';

@@ -26,8 +26,11 @@ const BEYOND_GROUP_READ = 0o037;
 /** Whether a key file needs a passphrase. Throws as `loadSigner` does. */
 export function isEncrypted(file: string): boolean {
   requirePrivate(file);
-  return readFileSync(file, 'utf8').startsWith('-----BEGIN ENCRYPTED PRIVATE KEY-----');
+  return isEncryptedPem(readFileSync(file, 'utf8'));
 }
+
+export const isEncryptedPem = (pem: string): boolean =>
+  pem.startsWith('-----BEGIN ENCRYPTED PRIVATE KEY-----');
 
 /**
  * Loads the signer of a key file. Throws `key.missing` when there is none, and `key.invalid` for
@@ -41,9 +44,13 @@ export function loadSigner(file: string, passphrase?: string): NodeSigner {
       hint: 'Give the passphrase: a running coordinator needs no such key.',
     });
   }
+  return parseSigner(readFileSync(file, 'utf8'), file, passphrase);
+}
+
+/** `file` is where the key came from. Throws `key.invalid`. */
+export function parseSigner(pem: string, file: string, passphrase?: string): NodeSigner {
   try {
-    const text = readFileSync(file);
-    const key = createPrivateKey(passphrase === undefined ? text : { key: text, passphrase });
+    const key = createPrivateKey(passphrase === undefined ? pem : { key: pem, passphrase });
     if (key.asymmetricKeyType === 'ed25519') return signerOf(key);
   } catch (cause) {
     throw notAKey(file, cause);

@@ -53,6 +53,7 @@ export * from './slos.ts';
 export * from './sources.ts';
 export * from './on-call.ts';
 export * from './status.ts';
+export * from './recovery.ts';
 export * from './system.ts';
 export * from './second-opinion.ts';
 export * from './tokens.ts';

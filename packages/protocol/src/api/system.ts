@@ -2,6 +2,7 @@ import { LastResortStatus } from '../messages/last-resort.ts';
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { HealthResource } from './network.ts';
+import { RecoveryFileStatus } from './recovery.ts';
 
 const Seconds = Type.Number({ minimum: 0 });
 
@@ -152,6 +153,8 @@ export const SystemResource = Strict({
       evidenceCheck: Type.Optional(EvidenceCheck),
       /** Omitted where TrustMonitor makes no backups. */
       backup: Type.Optional(BackupStatus),
+      /** Omitted on your own servers. */
+      recoveryFile: Type.Optional(RecoveryFileStatus),
       /** Null where the network keeps no log. */
       log: Nullable(
         Strict({

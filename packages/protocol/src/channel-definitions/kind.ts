@@ -104,10 +104,10 @@ const ChannelTimezone = Type.Optional(
 
 const LastResort = Type.Optional(
   Type.Array(Slug, {
-    minItems: 1,
     maxItems: 10,
     uniqueItems: true,
-    description: 'Agents that notify this channel if the server dies. They get its secrets.',
+    description:
+      'Agents that notify this channel if the server dies. They get its secrets. Default: your own agents on other machines.',
   }),
 );
 

@@ -30,6 +30,7 @@ export function worst(findings: readonly Finding[]): Level {
 }
 
 const TITLES: ReadonlyMap<string, string> = new Map([
+  ['backup key', 'recovery file'],
   ['gap', 'paging'],
   ['key ring', 'keys'],
   ['witnesses', 'log signers'],

@@ -14,6 +14,7 @@ export {
 } from './finding.ts';
 export { jobFindings } from './jobs.ts';
 export { CLOCK_WARN_MS, apart, examineNetwork } from './network.ts';
-export { lastResortFindings, votingGroupFindings } from './survival.ts';
+export { backupFindings } from './backup.ts';
+export { isLossNoticed, lastResortFindings, votingGroupFindings } from './survival.ts';
 export { NODE_ENDS, versionFindings } from './versions.ts';
 export { describeWitnesses } from './witnesses.ts';

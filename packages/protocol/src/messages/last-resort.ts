@@ -45,7 +45,7 @@ export const lastResortFileParser = parserOf(LastResortFile);
 /** Who is notified if the whole server dies. */
 export const LastResortStatus = Strict({
   hasDeadManSwitch: Type.Boolean(),
-  /** Each agent that a channel names, in the order in which they would send. */
+  /** Each agent that a channel names or gets by default, in the order in which they would send. */
   agents: Type.Array(
     Strict({
       channel: Slug,

@@ -1,4 +1,5 @@
-import { mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { userInfo } from 'node:os';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { lastLines, runCommand } from '../run-command.ts';
 import type { Log } from '../running-server.ts';
@@ -57,8 +58,10 @@ async function initdb({ layout, launch, durability }: Initialisation, data: stri
     ...unicodeCase(launch.binaries.major),
     ...(durability === 'none' ? ['--no-sync'] : []),
   ]);
+  const env = hasUserName() ? undefined : await nameUser(layout.folder);
   const made = await runCommand(command, args, {
     ...identity,
+    env,
     cwd: '/',
     // No limit: it waits for nothing but a core and the disk.
     timeoutMs: 0,
@@ -67,8 +70,32 @@ async function initdb({ layout, launch, durability }: Initialisation, data: stri
     const why = lastLines(made.stderr, 8);
     throw new TrustMonitorError('postgres.start_failed', `initdb failed:\n${why}`, {
       where: data,
+      ...(env && {
+        hint: 'this user id has no name: install libnss-wrapper, or add it to /etc/passwd',
+      }),
     });
   }
+}
+
+function hasUserName(): boolean {
+  try {
+    return userInfo().username !== '';
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * initdb refuses a user id without a name, such as a NAS's own in a container. nss_wrapper gives it one, as in
+ * PostgreSQL's official image. Returns the environment for that.
+ */
+async function nameUser(folder: string): Promise<NodeJS.ProcessEnv> {
+  const [uid, gid] = [process.getuid?.(), process.getgid?.()];
+  const [passwd, group] = [`${folder}/passwd`, `${folder}/group`];
+  await writeFile(passwd, `trustmonitor:x:${uid}:${gid}::/:/bin/false\n`);
+  await writeFile(group, `trustmonitor:x:${gid}:\n`);
+  const files = { NSS_WRAPPER_PASSWD: passwd, NSS_WRAPPER_GROUP: group };
+  return { ...process.env, LD_PRELOAD: 'libnss_wrapper.so', ...files };
 }
 
 /** Enables case folding beyond ASCII. Before version 17 that needs a system locale. */

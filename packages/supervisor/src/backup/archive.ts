@@ -80,7 +80,7 @@ function unreadable(cause: unknown, where: string): unknown {
     {
       where,
       hint: isOtherKey
-        ? 'name the backup.key of the server that made it with --key'
+        ? 'name the recovery file of the server that made it with --key'
         : 'copy it again, or take the backup before it',
       cause,
     },

@@ -11,9 +11,10 @@ import { isAbsolute } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { DAY_MS, HOUR_MS, TrustMonitorError } from '@trustmonitor/protocol';
 import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+import { lightly } from '../stack/memory.ts';
 import type { Runtime } from '../stack/runtime.ts';
 import { commandScript } from '../stack/scripts.ts';
-import { readKeyId } from './key-id.ts';
+import { readKeyId } from '../stack/backup-key-id.ts';
 import { findSurplus, measureRoom } from './room.ts';
 
 const RETRY_MS = HOUR_MS;
@@ -126,11 +127,13 @@ function runBackup(
   { paths, settings, signal }: BackupRuntime,
   task: Task,
 ): Promise<string[] | null> {
-  const args = [commandScript(), 'server', 'backup', `--${task}`, '--data', paths.root];
-  const options = { env: settings.environment, signal, timeout: LIMIT_MS };
+  const { flags, env } = lightly(settings.environment);
+  const args = [...flags, commandScript(), 'server', 'backup', `--${task}`, '--data', paths.root];
+  const options = { env, signal, timeout: LIMIT_MS };
   return new Promise((resolve) => {
     const { pid } = execFile(process.execPath, args, options, (error, _stdout, stderr) => {
-      resolve(error === null ? null : (stderr || error.message).trimEnd().split('\n'));
+      if (error?.signal === 'SIGKILL') resolve(['it was killed, probably for lack of memory']);
+      else resolve(error === null ? null : (stderr || error.message).trimEnd().split('\n'));
     });
     try {
       if (pid !== undefined) setPriority(pid, NICE);

@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { recordBackup } from '@trustmonitor/coordinator/backups';
-import { readKeyId } from './key-id.ts';
+import { readKeyId } from '../stack/backup-key-id.ts';
 import { withDatabase, type Installation } from './installation.ts';
 import { findSurplus, measureRoom } from './room.ts';
 

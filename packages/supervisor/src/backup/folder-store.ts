@@ -6,7 +6,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { identityOf } from '@trustmonitor/locks';
 import { megabytes } from '@trustmonitor/cli-base/output/words';
 import { inPieces } from './in-pieces.ts';
-import { giveToOwnerOf } from './owner.ts';
+import { giveToOwnerOf } from '../stack/owner.ts';
 import { measureRoom, type Room } from './room.ts';
 import type { Store } from './store.ts';
 

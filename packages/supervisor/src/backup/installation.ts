@@ -44,6 +44,15 @@ export async function findInstallation(
   });
 }
 
+/** `environment` counts for the data of `up`. */
+export async function installationIn(
+  paths: StackPaths,
+  environment: Installation['environment'],
+): Promise<Installation> {
+  const places = serverAround(paths.root);
+  return places === null ? { places, paths, environment } : installationAt(places);
+}
+
 export async function installationAt(places: Places): Promise<Installation> {
   const environment = Object.fromEntries(await readSettingsFile(places));
   return { places, paths: pathsOf(places.data), environment };

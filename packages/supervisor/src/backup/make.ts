@@ -12,8 +12,9 @@ import { entriesOf, FORMAT, readDataFiles, readSettingsFiles } from './contents.
 import { dropSurplus } from './drop.ts';
 import { inspectBackup } from './inspect.ts';
 import type { Installation } from './installation.ts';
-import { keyIdOf } from './key-id.ts';
-import { ensureBackupKey } from './key.ts';
+import { keyIdOf } from '../stack/backup-key-id.ts';
+import { ensureBackupKey } from '../stack/backup-key.ts';
+import { requireMemory } from './memory.ts';
 import { backupName, backupsAmong, type BackupKind, type Store } from './store.ts';
 
 export type Made = NonNullable<BackupStatus['last']>;
@@ -32,6 +33,7 @@ const KEPT: Partial<Record<BackupKind, number>> = {
 };
 
 const MAX_OMITTED = 20;
+const LOOK_EVERY_BYTES = 1 << 20;
 
 /** `name` overrides the usual one. Throws `backup.failed`. */
 export async function backUpTo(
@@ -99,6 +101,7 @@ export async function streamBackup(
     let bytes = 0;
     async function* counted(): Bytes {
       for await (const chunk of writeArchive(entriesOf(manifest, files, snapshot), key)) {
+        if (bytes % LOOK_EVERY_BYTES < chunk.length) await requireMemory();
         bytes += chunk.length;
         yield chunk;
       }

@@ -8,8 +8,8 @@ import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 import { readArchive, type Piece } from './archive.ts';
 import { inspectBackup, type Inspected } from './inspect.ts';
 import { storeAt } from './installation.ts';
-import { keyIdOf } from './key-id.ts';
-import { readBackupKey } from './key.ts';
+import { keyIdOf } from '../stack/backup-key-id.ts';
+import { readBackupKey } from '../stack/backup-key.ts';
 import { asFailure } from './make.ts';
 import { backupsAmong } from './store.ts';
 
@@ -28,7 +28,7 @@ export async function openBackup(
 ): Promise<Backup> {
   if (keyFile === undefined && !existsSync(here.backupKeyFile)) {
     throw new TrustMonitorError('config.invalid', 'a backup needs its key', {
-      hint: 'name the backup.key that was kept off the server with --key',
+      hint: 'name the server’s recovery file with --key',
     });
   }
   const key = await readBackupKey(keyFile ?? here.backupKeyFile);

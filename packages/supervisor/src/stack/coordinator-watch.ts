@@ -8,6 +8,8 @@
 import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
+import { join } from 'node:path';
+import type { CoordinatorDown } from '@trustmonitor/coordinator/for-commands';
 import { setTimeout as pause } from 'node:timers/promises';
 import { withChores } from './chores/open.ts';
 import { urlOf, type HttpAddress } from './http-address.ts';
@@ -24,8 +26,6 @@ const WAITING = 'waiting for the database';
 
 export interface WatchedCoordinators {
   readonly addresses: readonly HttpAddress[];
-  /** The first one's, which sends the recovery. */
-  readonly stateFile: string;
   readonly publicUrl: string;
 }
 
@@ -89,21 +89,13 @@ async function watch(
 
 /** Returns whether no channel is left to try again. */
 async function notify(
-  { stateFile, publicUrl: apiUrl }: WatchedCoordinators,
+  { publicUrl: apiUrl }: WatchedCoordinators,
   sinceMs: number,
   failures: readonly string[],
   runtime: Runtime,
 ): Promise<boolean> {
-  const { channelsFile, secretKeyFile } = runtime.paths;
-  const files = {
-    stateFile,
-    channelsFile,
-    secretKeyFile: runtime.settings.environment['TM_SECRET_KEY_FILE'] || secretKeyFile,
-  };
   try {
-    const { notified, failed } = await withChores(runtime, (chores) =>
-      chores.notifyCoordinatorDown({ ...files, apiUrl, sinceMs, failures }),
-    );
+    const { notified, failed } = await notifyChannels({ apiUrl, sinceMs, failures }, runtime);
     const to = notified.join(', ') || 'no channel';
     runtime.say(`no coordinator has run for a minute; notified ${to}`, failed);
     return failed.length === 0;
@@ -114,6 +106,23 @@ async function notify(
     ]);
     return false;
   }
+}
+
+export const findStateFile = ({ root }: Runtime['paths'], coordinator: string): string =>
+  join(root, `${coordinator}.state`);
+
+/** The notice goes to the state file of the first coordinator, which sends the recovery. */
+export function notifyChannels(
+  down: Pick<CoordinatorDown, 'apiUrl' | 'sinceMs' | 'failures'>,
+  runtime: Pick<Runtime, 'paths' | 'settings' | 'signal'>,
+) {
+  const { paths, settings } = runtime;
+  const files = {
+    stateFile: findStateFile(paths, 'coordinator'),
+    channelsFile: paths.channelsFile,
+    secretKeyFile: settings.environment['TM_SECRET_KEY_FILE'] || paths.secretKeyFile,
+  };
+  return withChores(runtime, (chores) => chores.notifyCoordinatorDown({ ...files, ...down }));
 }
 
 /** A coordinator opens its port last, when everything else in it runs. */

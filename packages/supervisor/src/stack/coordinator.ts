@@ -1,10 +1,9 @@
 /** Starts the stack's coordinator processes. */
-import { join } from 'node:path';
 import { TrustMonitorError, type HealthResource } from '@trustmonitor/protocol';
 import type { DemoDescription } from '@trustmonitor/cli-base/data-folder/stack-file';
 import { secretFile } from '../demo-target/target-files.ts';
 import type { Chores } from './chores/open.ts';
-import { reportWaiting, watchCoordinators } from './coordinator-watch.ts';
+import { findStateFile, reportWaiting, watchCoordinators } from './coordinator-watch.ts';
 import {
   formatHttpAddress,
   freeAddress,
@@ -67,16 +66,15 @@ export async function startCoordinators(
   const { paths, settings } = runtime;
   const start = processGroup(replicas.length === 1 ? 'coordinator' : 'coordinators', runtime);
   const publicUrl = publicUrlOf(replicas[0].http, runtime);
-  const findStateFile = (name: string): string => join(paths.root, `${name}.state`);
   const addresses = replicas.map(({ http }) => http);
-  watchCoordinators({ addresses, stateFile: findStateFile(replicas[0].name), publicUrl }, runtime);
+  watchCoordinators({ addresses, publicUrl }, runtime);
   await reportWaiting(filesOf(replicas[0].name, runtime).logFile, runtime);
   for (const { name, http } of replicas) {
     await start(name, [coordinatorScript()], {
       TM_WATCH_DISK: paths.root,
       ...settings.environment,
       TM_NATS_ADVERTISE: settings.environment['TM_NATS_ADVERTISE'] || advertised,
-      TM_STATE_FILE: findStateFile(name),
+      TM_STATE_FILE: findStateFile(paths, name),
       TM_CHANNELS_FILE: paths.channelsFile,
       DATABASE_URL: databaseUrl,
       TM_NATS_URL: natsUrl,
@@ -89,6 +87,7 @@ export async function startCoordinators(
       TM_PUSH_KEY_FILE: paths.pushKeyFile,
       TM_ENROLMENT_KEY_FILE: paths.enrolmentKeyFile,
       TM_ROOT_KEY_FILE: paths.rootKeyFile,
+      TM_BACKUP_KEY_FILE: paths.backupKeyFile,
       TM_ROOT_FILE: paths.rootFile,
       TM_KEYRING_FILE: paths.keyringFile,
       TM_HTTP_ADDR: formatHttpAddress(http),

@@ -32,6 +32,8 @@ import { OWN_AGENT } from './own-agent.ts';
 import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 
 const LIFETIME_MS = 365 * DAY_MS;
+/** The root key of an installed server is offline or locked, so nothing there can renew its key ring. */
+export const INSTALLED_LIFETIME_MS = 25 * LIFETIME_MS;
 /** Renewed this early, so that it does not expire while in use. */
 const RENEW_BEFORE_MS = 60 * DAY_MS;
 
@@ -232,9 +234,10 @@ export function firstRing(
   regions: Delegation['regions'],
   nowMs: number,
   members: readonly Member[] = [],
+  lifetimeMs?: number,
 ): KeyRing {
   const own = wantedOf(null, keys, members);
-  return nextRing(null, keys, { ...own, regions: [...own.regions, ...regions] }, nowMs);
+  return nextRing(null, keys, { ...own, regions: [...own.regions, ...regions] }, nowMs, lifetimeMs);
 }
 
 function nextRing(
@@ -242,8 +245,9 @@ function nextRing(
   { rootFile, logKey, enrolment }: Pick<StackKeys, 'rootFile' | 'logKey' | 'enrolment'>,
   wanted: Wanted,
   nowMs: number,
+  lifetimeMs?: number,
 ): KeyRing {
-  const { issuedAt, expires } = validityAfter(previous, nowMs);
+  const { issuedAt, expires } = validityAfter(previous, nowMs, lifetimeMs);
   const keys = wanted.keys.map((key): RingKey => ({
     ...key,
     validFor: (previous === null ? undefined : find(previous.ring, key)?.validFor) ?? {
@@ -272,11 +276,19 @@ function nextRing(
   };
 }
 
-/** The times of the next version. A clock that was set back must not make it older than `previous`. */
-export function validityAfter(previous: TrustedKeyRing | null, nowMs: number) {
+/** The times of the next version. A clock that was set back must not make it older than `previous`, and it expires no sooner. */
+export function validityAfter(
+  previous: TrustedKeyRing | null,
+  nowMs: number,
+  lifetimeMs = LIFETIME_MS,
+) {
   const issuedMs = Math.max(
     nowMs,
     previous === null ? 0 : parseTimestamp(previous.document.issuedAt),
   );
-  return { issuedAt: formatTimestamp(issuedMs), expires: formatTimestamp(issuedMs + LIFETIME_MS) };
+  const expiresMs = Math.max(
+    issuedMs + lifetimeMs,
+    previous === null ? 0 : parseTimestamp(previous.document.expires),
+  );
+  return { issuedAt: formatTimestamp(issuedMs), expires: formatTimestamp(expiresMs) };
 }

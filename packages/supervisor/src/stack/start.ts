@@ -20,6 +20,7 @@ import { urlOf, type HttpAddress } from './http-address.ts';
 import { lockFolder } from '@trustmonitor/cli-base/data-folder/lock';
 import { hasDemoAgents, isDemoAgent, type Member } from './members.ts';
 import { startNats } from './nats.ts';
+import { makeKeysPrivate } from './permissions.ts';
 import { startPostgres } from './postgres.ts';
 import type { Runtime } from './runtime.ts';
 import type { DemoDescription } from '@trustmonitor/cli-base/data-folder/stack-file';
@@ -141,6 +142,7 @@ export async function openDataFolder(runtime: Runtime): Promise<Outcome<void>> {
   await ensurePrivateFolder(paths.root);
   const unlock = await lockFolder(paths);
   cleanup.add({ name: null, stop: unlock });
+  await makeKeysPrivate(paths, note);
   await requireStartable(paths);
   await stopOrphans(paths.recordsFolder, note);
   await ensurePrivateFolder(paths.keysFolder);

@@ -30,6 +30,9 @@ export function renderTour(
     ...stack.coordinatorUrls.slice(1).map((url) => `           ${url}  (another coordinator)`),
     ...(stack.demo === null ? [] : ['  Tour     In the console, choose "Break the shop".']),
     ...(stack.isDemo ? [`  Demo     To end it and keep what you made: ${name} demo end`] : []),
+    ...(stack.isDemo || stack.isSetUp
+      ? []
+      : [`  Set-up   Not finished: open Settings > Recovery, or run ${name} recovery`]),
     `  Data     ${folder}`,
     '',
     paint('bold', 'In another terminal:'),

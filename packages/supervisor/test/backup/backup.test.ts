@@ -18,7 +18,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
-import { createBackupKey } from '../../src/backup/key.ts';
+import { createBackupKey } from '../../src/stack/backup-key.ts';
 import { findBackupNotices } from '../../../coordinator/src/notifying/self-monitoring/notices/backup-notices.ts';
 import { selectBackupStatus } from '../../../coordinator/src/platform/backups/backup-table.ts';
 import { openDatabase } from '../../../coordinator/src/platform/store/database.ts';

@@ -10,6 +10,7 @@ import {
   DEFAULT_HTTP_ADDRESS,
   parseHttpAddress,
 } from '@trustmonitor/supervisor/stack/http-address';
+import { notifyIfFailing } from '@trustmonitor/supervisor/stack/failed-start';
 import { requireServerPlatform } from '@trustmonitor/supervisor/stack/require-platform';
 import { runStack } from '@trustmonitor/supervisor/stack/runtime';
 import { startStack, type StartOptions } from '@trustmonitor/supervisor/stack/start';
@@ -28,7 +29,9 @@ export function command(context: Context): Command {
       coordinatorCount,
       1,
     )
-    .action((options: UpOptions) => up(options, context));
+    .action((options: UpOptions) =>
+      notifyIfFailing(localPaths(options, context.settings), context, () => up(options, context)),
+    );
 }
 
 /** Each needs a PostgreSQL pool and a Node process; more are useless on one machine. */

@@ -57,11 +57,6 @@ async function upgradeServer(
     return;
   }
   for (const warning of await ignoredSettings(places)) terminal.say(warning);
-  // Also without a backup now: the daily ones would otherwise get a key that nobody has.
-  const { handOutBackupKey } = await import('@trustmonitor/supervisor/backup/key');
-  if (await handOutBackupKey(places)) {
-    terminal.say(`Move the key of this server's backups off the machine: ${places.backupKey}`);
-  }
   const goBack = wantsBackup ? await backUpFirst(places, context) : null;
   const service = serviceOf(places, settings);
   const wasStopped = (await service.state()) === 'stopped';

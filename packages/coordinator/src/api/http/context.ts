@@ -46,7 +46,7 @@ export interface ApiContext extends CalmDeps {
   readonly loop: DecisionLoop;
   readonly roster: AgentRoster;
   readonly borrowed: BorrowedPlaces;
-  readonly lastResort: Pick<LastResortAssigner, 'agents' | 'machines'>;
+  readonly lastResort: Pick<LastResortAssigner, 'agents' | 'machines' | 'storedSwitch' | 'run'>;
   /** Drained agents and regions. Refresh after a change. */
   readonly drains: Pick<DrainPoller, 'look' | 'regions' | 'agents'>;
   readonly keyRings: KeyRings;

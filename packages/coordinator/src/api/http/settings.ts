@@ -3,6 +3,7 @@ import type { InstallerSettings } from '../../manage/installer/line.ts';
 import type { GateSettings } from '../../publishing/deploy-gate/gate.ts';
 import type { ShownSettings } from '../../notifying/self-monitoring/shown-settings.ts';
 import type { OidcSettings } from '../../manage/sign-in/oidc/settings.ts';
+import type { Endpoint } from '../../platform/runtime/environment.ts';
 import type { TlsSettings } from './tls-settings.ts';
 import type { ApiLimits } from './rate-and-size-limits.ts';
 
@@ -14,6 +15,9 @@ export interface ApiSettings extends InstallerSettings, ShownSettings {
   readonly tls?: TlsSettings | null;
   /** A copy of the root key, which signs new regions while the file exists. */
   readonly rootKeyFile?: string | null;
+  /** The key of the backups, where TrustMonitor makes them. */
+  readonly backupKeyFile?: string | null;
+  readonly deadMan: Endpoint | null;
   /** RFC 3161 authorities that time-stamp the log. */
   readonly timestampUrls: readonly string[];
   /** Private networks that webhooks of status page subscribers may be in. */

@@ -67,6 +67,7 @@ import { sourceRoutes } from './sources/sources.ts';
 import { statusPageRoutes } from './status-pages/routes.ts';
 import { statusRoutes } from './self-monitoring/status.ts';
 import { systemRoutes } from './self-monitoring/system.ts';
+import { recoveryRoutes } from './self-monitoring/recovery.ts';
 import { tokenRoutes } from './sign-in/tokens.ts';
 import { trafficBanRoutes } from './traffic/bans.ts';
 import { trafficRoutes } from './traffic/traffic.ts';
@@ -177,6 +178,7 @@ export const ROUTES: readonly Routes[] = [
   statusRoutes,
   statusPageRoutes,
   systemRoutes,
+  recoveryRoutes,
   demoRoutes,
   pageRoutes,
   consoleRoutes,

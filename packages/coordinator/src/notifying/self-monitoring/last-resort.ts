@@ -1,12 +1,14 @@
 /**
- * Gives the agents that a channel names in `lastResort` what they need to notify it when the server
- * is lost. Every coordinator hears every keepalive, so all of them assign the same turns.
+ * Gives agents what they need to notify a channel when the server is lost: those that the channel names in `lastResort`,
+ * or else the operator's own on other machines. Every coordinator hears every keepalive, so all of them assign the same turns.
  */
 import { createHmac } from 'node:crypto';
 import { machineId } from '@trustmonitor/bus';
 import { canonicalText } from '@trustmonitor/evidence';
 import {
   channelKindOf,
+  isEphemeral,
+  isPush,
   type LastResortOrder,
   type LastResortOrders,
   type LastResortReport,
@@ -16,7 +18,15 @@ import {
 import { unsealChannel } from '../../recipients/channels/channels.ts';
 import { vapidKeysOf } from '../../recipients/channels/vapid.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
-import { selectSealedChannels } from '../../platform/store/channels.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import type { Endpoint } from '../../platform/runtime/environment.ts';
+import { readStoredSwitch } from './recovery/stored-switch.ts';
+import { Reach } from '../../platform/teams/index.ts';
+import {
+  isOnlyCarrier,
+  selectSealedChannels,
+  type StoredChannel,
+} from '../../platform/store/channels.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { polled } from '../../platform/store/has-rows.ts';
@@ -25,11 +35,16 @@ import { reachOfChannel } from '../../recipients/channels/channel-reach.ts';
 
 /** Orders travel in the answer to a keepalive. */
 const MAX_VISIBLE = 2_000;
+/** Each gets the channels' secrets, so no more are chosen than can send. */
+const DEFAULT_AGENTS = 2;
+/** Of the channels without `lastResort`. Those outside teams come first. */
+const DEFAULT_CHANNELS = 20;
 const TURNS = ['sender', 'standby'] as const;
 
 interface Deps extends TaskDeps {
   readonly secretBox: SecretBox;
   readonly apiUrl: string;
+  readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly roster: Pick<AgentRoster, 'isAlive'>;
 }
 
@@ -43,17 +58,59 @@ export class LastResortAssigner extends BackgroundJob<Deps> {
   /** By team's channel: the monitors that it may know of. */
   #visible = new Map<string, string[]>();
 
+  /** The agents that may stand in for a missing `lastResort`, by name. */
+  #candidates: readonly string[] = [];
+  /** The dead man's switch that was set through the API. It is kept in memory, to be known without the database. */
+  storedSwitch: Endpoint | null = null;
+
   async run(): Promise<void> {
     const { database, secretBox } = this.deps;
-    const channels = (await selectSealedChannels(polled(database)))
-      .filter(({ definition }) => definition.lastResort !== undefined)
-      .map((stored) => unsealChannel(stored, secretBox));
+    const poll = polled(database);
+    const [stored, storedSwitch] = await Promise.all([
+      selectSealedChannels(poll),
+      readStoredSwitch(poll, secretBox),
+    ]);
+    this.storedSwitch = storedSwitch;
+    const candidates = this.#findCandidates();
+    const named = stored.filter(({ definition }) => definition.lastResort?.length);
     const visible = new Map<string, string[]>();
-    for (const { id } of channels) {
-      const among = await (await reachOfChannel(polled(database), id)).ids(database);
-      if (among !== null) visible.set(id, among.toSorted().slice(0, MAX_VISIBLE));
+    for (const { definition } of named) {
+      const among = await (await reachOfChannel(poll, definition.id)).ids(database);
+      if (among !== null) visible.set(definition.id, among.toSorted().slice(0, MAX_VISIBLE));
     }
-    [this.#channels, this.#visible] = [channels, visible];
+    const unnamed = stored.filter((one) => !one.definition.lastResort && !isOnlyCarrier(one));
+    if (candidates.length === 0) unnamed.length = 0;
+    for (const { definition } of unnamed) {
+      if ((await reachOfChannel(poll, definition.id)) !== Reach.ALL) visible.set(definition.id, []);
+    }
+    const ofTeam = ({ definition }: StoredChannel) => Number(visible.has(definition.id));
+    const others = unnamed.toSorted((a, b) => ofTeam(a) - ofTeam(b)).slice(0, DEFAULT_CHANNELS);
+    this.#channels = [...named, ...others].map((one) => unsealChannel(one, secretBox));
+    [this.#visible, this.#candidates] = [visible, candidates];
+  }
+
+  /**
+   * Only agents that the root has vouched for, in regions that nobody else operates, get secrets unasked. So neither a
+   * join token nor a client's private region is a way to them.
+   */
+  #findCandidates(): string[] {
+    const { ring } = this.deps.keyRings;
+    const own = [null, ...ring.trustedKeysOf('coordinator-report').map(({ operator }) => operator)];
+    const agents = ring
+      .trustedKeysOf('agent-vote')
+      .filter((key) => !isPush(key) && ring.vouchesFor(key.kid) && own.includes(key.operator))
+      .flatMap(({ agent }) => agent ?? [])
+      .filter((agent) => !isEphemeral({ agent }) && !this.#isOnServer(agent));
+    return [...new Set(agents)].toSorted();
+  }
+
+  /** Chosen at each use: orders that were withdrawn until the next run would miss a coordinator that keeps crashing. */
+  get #defaultAgents(): string[] {
+    return this.#candidates
+      .values()
+      .filter((agent) => this.deps.roster.isAlive(agent) && !this.#isOnServer(agent))
+      .take(DEFAULT_AGENTS)
+      .toArray();
   }
 
   /** For an authenticated keepalive: the agent's orders, if it holds others. */
@@ -70,11 +127,15 @@ export class LastResortAssigner extends BackgroundJob<Deps> {
   }
 
   get agents(): LastResortStatus['agents'] {
+    const digests = new Map<string, string>();
     return (this.#channels ?? []).flatMap((channel) =>
-      this.#inTurn(channel).map((agent) => {
-        const isCurrent = this.#reports.get(agent)?.digest === this.#ordersFor(agent).digest;
+      this.#inTurn(channel).flatMap((agent) => {
+        const due = digests.getOrInsertComputed(agent, () => this.#ordersFor(agent).digest);
+        const isCurrent = this.#reports.get(agent)?.digest === due;
         const problem =
           this.#whyUnable(agent, channel) ?? (isCurrent ? null : 'it has not got the channel yet');
+        // Nobody asked for a default agent, so one that cannot reach a private receiver is no problem to report.
+        if (problem !== null && channel.lastResort === undefined) return [];
         const isOnServer = this.#isOnServer(agent);
         return { channel: channel.id, agent, isOnServer, ...(problem !== null && { problem }) };
       }),
@@ -84,7 +145,7 @@ export class LastResortAssigner extends BackgroundJob<Deps> {
   #ordersFor(agent: string): LastResortOrders {
     const { secretBox, apiUrl } = this.deps;
     const orders = (this.#channels ?? [])
-      .filter(({ lastResort = [] }) => lastResort.includes(agent))
+      .filter(({ lastResort = this.#defaultAgents }) => lastResort.includes(agent))
       .map((channel): LastResortOrder => {
         // A standby cannot know whether the sender died with the server, so its message must be no second alert.
         const turns = channelKindOf(channel.type).traits.mergesByKey ? TURNS : TURNS.slice(0, 1);
@@ -102,7 +163,7 @@ export class LastResortAssigner extends BackgroundJob<Deps> {
   #inTurn(channel: OpenedChannel): string[] {
     const rank = (agent: string): number =>
       this.#whyUnable(agent, channel) === null ? Number(this.#isOnServer(agent)) : 2;
-    return (channel.lastResort ?? []).toSorted((a, b) => rank(a) - rank(b));
+    return (channel.lastResort ?? this.#defaultAgents).toSorted((a, b) => rank(a) - rank(b));
   }
 
   #isOnServer(agent: string): boolean {

@@ -7,7 +7,7 @@ import { invalid } from './setting-problem.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-interface Endpoint {
+export interface Endpoint {
   readonly url: string;
   readonly authorization: string | null;
 }
@@ -139,19 +139,20 @@ export function namedUrls(env: Environment, name: SettingName): Map<string, stri
 export function endpoint(env: Environment, name: SettingName): Endpoint | null {
   const url = given(env, name);
   if (url === undefined) return null;
-  if (/^https?:\/\//.test(url) && URL.canParse(url)) return withoutUser(url, name);
+  if (/^https?:\/\//.test(url) && URL.canParse(url))
+    return withoutUser(url, (why) => invalid(name, why));
   throw invalid(name, 'is not an http or https URL');
 }
 
 /** `fetch` rejects URLs with credentials and echoes them, so use Basic auth (RFC 7617). */
-function withoutUser(text: string, name: SettingName): Endpoint {
+export function withoutUser(text: string, refuse: (why: string) => Error): Endpoint {
   const url = new URL(text);
   if (url.username === '' && url.password === '') return { url: text, authorization: null };
   let pair: string;
   try {
     pair = [url.username, url.password].map(decodeURIComponent).join(':');
   } catch {
-    throw invalid(name, 'has a user that is not percent-encoded properly');
+    throw refuse('has a user that is not percent-encoded properly');
   }
   url.username = '';
   url.password = '';

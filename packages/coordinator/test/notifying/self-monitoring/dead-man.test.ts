@@ -43,7 +43,7 @@ async function nextBeats(count: number): Promise<void> {
 test('pings are sent only while decisions can be made', async () => {
   const { port } = outside.address() as AddressInfo;
   const url = `http://127.0.0.1:${port}/ping/secret`;
-  await network.start({ deadMan: { url, authorization: 'Basic dTpw', intervalMs: 100 } });
+  await network.start({ deadMan: { url, authorization: 'Basic dTpw' }, deadManIntervalMs: 100 });
   await nextBeats(2);
   expect(new Set(beats)).toEqual(new Set(['POST /ping/secret']));
   expect([...users]).toEqual(['Basic dTpw']);
@@ -70,8 +70,7 @@ test('a failed ping is logged with its cause, but without the secrets of its URL
   const log = pino({}, { write: (line: string) => void lines.push(line) });
   const whyNot = () => Promise.resolve(null);
   const deadMan = new DeadMan({
-    url,
-    authorization: null,
+    target: () => ({ url, authorization: null }),
     intervalMs: 60_000,
     whyIdle: whyNot,
     log,

@@ -56,6 +56,8 @@ RestartPreventExitStatus=2
 # The program arms the watchdog itself, and reports through systemd-notify.
 NotifyAccess=all
 WatchdogSignal=SIGKILL
+# A backup that is killed for memory must not take the server with it.
+OOMPolicy=continue
 KillMode=mixed
 TimeoutStopSec=60
 ${places.scope === 'system' ? hardened(capabilitiesOf(places)) : ''}UMask=0077

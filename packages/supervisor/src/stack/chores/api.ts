@@ -4,6 +4,7 @@ import {
   DemoResource,
   isTrustMonitorError,
   KeyRingResource,
+  RecoveryResource,
   RootFile,
   type HealthResource,
 } from '@trustmonitor/protocol';
@@ -100,6 +101,7 @@ export function apiChores(context: Context, paths: StackPaths, signal: AbortSign
         isAlone: (await api.regions()).length === 1,
         /** Why browser checks cannot run; null if they can. */
         noBrowser: missingBrowser(await api.agents()),
+        isSetUp: (await api.get('/v1/recovery', RecoveryResource)).isFinished,
         signInLink: await api.signInLink(),
       })),
   };

@@ -7,8 +7,10 @@ import {
   coordinatorPermissions,
   isTrustMonitorError,
 } from '@trustmonitor/protocol';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Settings } from '@trustmonitor/cli-base/settings';
+import { ensureBackupKey } from '../backup-key.ts';
 import { enrolledAmong, ensureKeyRing } from '../key-ring.ts';
 import { ensureKeys, type StackKeys } from '../keys.ts';
 import { ensureMember, ensureMembers, isDemoAgent, type Member } from '../members.ts';
@@ -29,6 +31,8 @@ export function keyChores(settings: Settings, paths: StackPaths) {
     /** Creates those that are missing. */
     async openKeys() {
       const { isNew, logKey, broker } = await keys();
+      // The first backup reports a key that cannot be made or read.
+      if (!existsSync(paths.backupKeyFile)) await ensureBackupKey(paths).catch(() => undefined);
       const trust = await brokerTrustOf(broker, settings.network);
       return { isNew, logVkey: formatVkey(logKey), trust };
     },

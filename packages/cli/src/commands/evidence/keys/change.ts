@@ -5,7 +5,6 @@ import {
   vouchWithoutOffline,
   type Signer,
 } from '@trustmonitor/evidence';
-import { isEncrypted, loadSigner } from '@trustmonitor/evidence/node';
 import {
   DAY_MS,
   TrustMonitorError,
@@ -21,11 +20,13 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Context } from '@trustmonitor/cli-base/context';
-import { validityAfter } from '@trustmonitor/supervisor/stack/key-ring';
+import { serverAround } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { INSTALLED_LIFETIME_MS, validityAfter } from '@trustmonitor/supervisor/stack/key-ring';
 import { describePublished, openChain, type Chain } from './chain.ts';
 import { writeRequest } from './request.ts';
 import { changesInWords } from './review.ts';
-import { readPassphrase, type ChangeOptions } from './options.ts';
+import type { ChangeOptions } from './options.ts';
+import { openRootKeyFile } from './root-key-file.ts';
 
 /** How long a draft or a request may travel before it is published. */
 const DRAFT_DAYS = 7;
@@ -55,7 +56,8 @@ export async function changeRing(
       ? await rootSigners(options, chain, chain.ring.document.root.keys)
       : [];
   const file = options.request ?? options.draft;
-  const { issuedAt, expires } = validityAfter(chain.ring, Date.now());
+  const lifetimeMs = serverAround(chain.paths.root) === null ? undefined : INSTALLED_LIFETIME_MS;
+  const { issuedAt, expires } = validityAfter(chain.ring, Date.now(), lifetimeMs);
   const { ring: changed, newRoots = [], gap, covers = [] } = await change(chain, issuedAt);
   const ring = changed.succession === 'witnessed' ? await vouch(changed, chain) : changed;
   const publishByMs =
@@ -153,9 +155,11 @@ export async function rootSigners(
   const signers: Signer[] = [];
   for (const file of files.map((name) => resolve(name))) {
     if (!existsSync(file)) throw noRootKey(file, rootKey !== undefined);
-    if (isEncrypted(file))
-      passphrases[file] ??= await readPassphrase(passphraseFile, `Passphrase of ${file}: `);
-    const signer = loadSigner(file, passphrases[file]);
+    const { signer } = await openRootKeyFile(
+      file,
+      { passphrases, ...(passphraseFile !== undefined && { passphraseFile }) },
+      paths,
+    );
     if (!roots.some(({ kid }) => kid === signer.kid)) {
       throw new TrustMonitorError(
         'key.invalid',

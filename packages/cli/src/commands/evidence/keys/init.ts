@@ -87,6 +87,8 @@ interface CeremonyOptions {
   readonly passphrase: string | undefined;
   /** An agent on this machine, which the root vouches for at once. */
   readonly own?: Member | undefined;
+  /** Of the key ring. Default: a year. */
+  readonly lifetimeMs?: number;
 }
 
 /** Throws `key.invalid` if the folder already has a network: its root must never be replaced. */
@@ -116,7 +118,7 @@ export async function holdCeremony(options: CeremonyOptions) {
   const rootFile = `${JSON.stringify(rootFileOf({ network, root: { threshold, keys } }), null, 2)}\n`;
   await writeAtomically(paths.rootFile, rootFile, 0o644);
   const stackKeys = await ensureKeys(paths, network);
-  const ring = firstRing(stackKeys, [...regions], Date.now(), own && [own]);
+  const ring = firstRing(stackKeys, [...regions], Date.now(), own && [own], options.lifetimeMs);
   const first = own === undefined ? { ...ring, strict: true as const } : vouchedFromStart(ring);
   const envelope = signKeyRing(first, signers);
   // Imported here, so that the other `keys` commands do not load the coordinator.

@@ -34,7 +34,7 @@ export function command(context: Context): Command {
 
 function renewCommand(context: Context): Command {
   return withRoot(new Command('renew'))
-    .description('renew the key ring for another year (every other change does so too)')
+    .description('renew the key ring (every other change does so too)')
     .action(async (options: ChangeOptions) => {
       const next = await changeNewestRing(options, context, ({ ring: { ring } }) => ({ ring }));
       if (options.request === undefined) context.terminal.say(`It is valid until ${next.expires}.`);

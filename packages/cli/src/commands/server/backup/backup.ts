@@ -1,5 +1,4 @@
 /** `trustmonitor server backup`, and the backup before an upgrade. */
-import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { recordBackup } from '@trustmonitor/coordinator/backups';
@@ -15,7 +14,6 @@ import {
   installationAt,
   storeAt,
   withDatabase,
-  type Installation,
   type WhereOptions,
 } from '@trustmonitor/supervisor/backup/installation';
 import {
@@ -25,6 +23,7 @@ import {
   type Job,
   type Made,
 } from '@trustmonitor/supervisor/backup/make';
+import { yieldMemory } from '@trustmonitor/supervisor/backup/memory';
 import type { BackupKind } from '@trustmonitor/supervisor/backup/store';
 
 export interface BackupOptions extends WhereOptions {
@@ -45,6 +44,7 @@ export async function backUp(
       hint: 'redirect it, as in `trustmonitor server backup - > server.tar.age`',
     });
   }
+  await yieldMemory();
   const installation = await findInstallation(options, settings);
   const note = (line: string): void => terminal.say(line);
   if (options.makeRoom) {
@@ -65,7 +65,7 @@ export async function backUp(
   terminal.say(`Backed up ${megabytes(made.bytes)}${made.isReadBack ? ', and read it back' : ''}.`);
   if (made.isOnSameDisk) terminal.say('It is on the same disk as the data: copy it elsewhere.');
   terminal.say(
-    `Only this key opens it, so keep a copy off this machine: ${keyFileOf(installation)}`,
+    `Only the recovery file opens it without this machine: ${settings.commandName} recovery`,
   );
 }
 
@@ -118,10 +118,6 @@ async function toStdout(job: Job): Promise<Made> {
     throw asFailure(error);
   });
   return { ...made, place: 'standard output', isReadBack: false, isOnSameDisk: false };
-}
-
-function keyFileOf({ places, paths }: Installation): string {
-  return places !== null && existsSync(places.backupKey) ? places.backupKey : paths.backupKeyFile;
 }
 
 /** Into the data folder, so that going back needs no network. Returns the command that goes back. */

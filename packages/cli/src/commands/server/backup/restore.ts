@@ -12,6 +12,8 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { requireLoadable } from '@trustmonitor/coordinator/backups';
 import { isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
+import { isRecoveryFile } from '@trustmonitor/evidence';
+import { readKeyText } from '../../evidence/keys/root-key-file.ts';
 import { continueLog } from '../../evidence/log/continue.ts';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { asInstalled } from '../../../platform/output/report-error.ts';
@@ -35,7 +37,7 @@ import { hideFromGit, ensurePrivateFolder } from '@trustmonitor/cli-base/data-fo
 import { lockFolder } from '@trustmonitor/cli-base/data-folder/lock';
 import { pathsOf, type StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 import type { WhereOptions } from '@trustmonitor/supervisor/backup/installation';
-import { giveToOwnerOf } from '@trustmonitor/supervisor/backup/owner';
+import { giveToOwnerOf } from '@trustmonitor/supervisor/stack/owner';
 import { prepareDatabase } from './restore-database.ts';
 import { namesToMove, swapFiles } from './restore-files.ts';
 import { settingsHere } from './restore-settings.ts';
@@ -180,10 +182,12 @@ async function restoreServer(
 /** Alerts work without it, so its failure is not that of the restore. */
 async function continueAfterRestore(
   { root: data, rootKeyFile }: StackPaths,
-  { rootKey, passphraseFile }: RestoreOptions,
+  { key, rootKey: named, passphraseFile }: RestoreOptions,
   context: Context,
 ): Promise<void> {
   const { settings, terminal } = context;
+  const hasRootKey = key !== undefined && isRecoveryFile(await readKeyText(key));
+  const rootKey = named ?? (hasRootKey ? [key] : undefined);
   if (rootKey !== undefined || existsSync(rootKeyFile)) {
     try {
       terminal.say('Asking the agents what they have witnessed since the backup...');

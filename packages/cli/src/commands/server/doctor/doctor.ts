@@ -22,7 +22,6 @@ import { withApiData, type ApiDataOptions } from '../../../platform/input/option
 import { asInstalled, exitCodeOf } from '../../../platform/output/report-error.ts';
 import type { Settings } from '@trustmonitor/cli-base/settings';
 import { hasOwnAgent } from '@trustmonitor/supervisor/stack/own-agent';
-import { backupKeyFindings } from './backup-key.ts';
 import { examineConnection } from './connection.ts';
 import { heldRootFindings } from './held-root.ts';
 import { examineMachine } from './machine.ts';
@@ -51,7 +50,7 @@ async function examine(options: ApiOptions, settings: Settings) {
   const replicas = await queryReplicas(options, settings);
   // Local findings do not apply to a remote API, except those about the CLI itself.
   const paths = localPaths(options, settings);
-  const machine = [...(await examineMachine(paths, replicas)), ...backupKeyFindings(paths)];
+  const machine = await examineMachine(paths, replicas);
   machine.push(...(await heldRootFindings(paths)));
   if (hasOwnAgent(paths)) machine.push(...(await examinePing(settings)));
   const local = isElsewhere ? machine.filter(({ name }) => name === 'node') : machine;

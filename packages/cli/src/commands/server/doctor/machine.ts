@@ -105,7 +105,7 @@ export async function examineServer(paths: StackPaths): Promise<Finding[]> {
   const found =
     rootKey === null ? undefined : [rootKey, ...copies].find((file) => existsSync(file));
   if (found !== undefined) {
-    const advice = 'copy it to two places that are not servers, then delete it here';
+    const advice = 'confirm the recovery file, which holds it, then delete it here';
     findings.push(warn('root key', `${found} is still on this machine`, advice));
   }
   if (isCopyMeant && existsSync(paths.rootKeyFile)) {
@@ -123,11 +123,11 @@ function rootKeyCopyFinding(file: string, { isInstalled }: { isInstalled: boolea
   const seen = `the console adds regions with ${file}: anyone with access to it can vouch for any agent, and the grade of the evidence does not show that`;
   if (isInstalled) {
     const advice =
-      'keep the root key in two places that are not servers, run `trustmonitor keys vouch` if agents have joined, and delete this file; then add regions with `trustmonitor regions add NAME --root-key FILE`';
+      'confirm the recovery file, run `trustmonitor keys vouch` if agents have joined, and delete this file; then add regions with `trustmonitor regions add NAME --root-key FILE`';
     return warn('root key copy', seen, advice);
   }
   // No warning, because nothing could end it.
   const advice =
-    'copy it to a safe place, and leave it here: `up` renews the key ring with it. To keep it offline, use `trustmonitor server install`';
+    'leave it here: `up` renews the key ring with it. To keep it offline, use `trustmonitor server install`';
   return { ...ok('root key', seen), advice };
 }

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { readToken } from '@trustmonitor/cli-base/api/locate';
-import { handOutBackupKey } from '@trustmonitor/supervisor/backup/key';
+import { INSTALLED_LIFETIME_MS } from '@trustmonitor/supervisor/stack/key-ring';
 import { holdCeremony } from '../../evidence/keys/init.ts';
 import { rootPassphrase, type PassphraseOptions } from './root-passphrase.ts';
 import type { Context } from '@trustmonitor/cli-base/context';
@@ -84,7 +84,6 @@ export async function installServer(options: InstallOptions, context: Context): 
   else terminal.say(`Keeping the keys, the data and the settings in ${places.settings}.`);
   const state = options.emptyDatabase === true ? 'new' : await readDatabaseState(paths);
   await writeDatabaseState(paths, state);
-  await handOutBackupKey(places);
   const caveat = await service.install();
   await switchTo(places, release);
   await writeCommand(places, settings.commandName);
@@ -143,6 +142,7 @@ async function createNetwork(
       roots: 1,
       threshold: 1,
       passphrase,
+      lifetimeMs: INSTALLED_LIFETIME_MS,
     });
   }
   const rootKey = await readIfExists(paths.rootKeyFile);
@@ -186,20 +186,14 @@ async function printNextSteps(places: Places, { terminal }: Context): Promise<vo
     terminal.say(`\nNo certificate from ACME yet: ${failure}`);
     terminal.say('The server uses its own and retries every hour. Agents can join; browsers warn.');
   }
-  if (existsSync(places.rootKey)) {
-    terminal.say(
-      `\nMove the root key off this machine, and keep it in two places: ${places.rootKey}`,
-    );
-    terminal.say('It decides who may vote. The server does not need it.');
-    const { rootKeyFile } = pathsOf(places.data);
-    if (existsSync(rootKeyFile)) {
-      terminal.say(`The console adds regions with a copy, until you delete it: ${rootKeyFile}`);
-    }
-  }
-  if (existsSync(places.backupKey)) {
-    terminal.say(`\nMove the backup key off this machine, too: ${places.backupKey}`);
-    terminal.say(
-      `No backup opens without it. TM_BACKUP_TO in ${places.settings} says where they go.`,
-    );
-  }
+  terminal.say('\nSet-up is not finished until the recovery file has left this machine.');
+  terminal.say('Get it in the console, or with: trustmonitor recovery download');
+  terminal.say(
+    `No backup opens without it. TM_BACKUP_TO in ${places.settings} says where they go.`,
+  );
+  if (!existsSync(places.rootKey)) return;
+  terminal.say(`It holds the root key, too. Once it is confirmed, delete ${places.rootKey}`);
+  const { rootKeyFile } = pathsOf(places.data);
+  if (existsSync(rootKeyFile))
+    terminal.say(`The console adds regions with a copy, until you delete it: ${rootKeyFile}`);
 }

@@ -22,7 +22,7 @@ export async function rootPassphrase(
     return undefined;
   }
   terminal.say(
-    'Choose a passphrase for the root key. You need it once a year, and after a restore.',
+    'Choose a passphrase for the root key. You need it to add regions, and after a restore.',
   );
   const given = await newPassphrase(undefined);
   return given === '' ? undefined : given;

@@ -70,6 +70,11 @@ const BY_PATH: Readonly<Record<string, readonly [object, object?]>> = {
   '/v1/bulk': [{ action: 'pause', match: selector }],
   '/v1/clients': [{ id: 'florist', name: 'Florist' }, { selector: { groups: ['Florist'] } }],
   '/v1/client-removals': [{ group: 'Bakery', dryRun: true }],
+  '/v1/recovery/file': [{}],
+  '/v1/recovery/confirmation': [
+    { backupKeyDigest: '0f'.repeat(32), rootKeyId: 'aVBtapLd11SUVKIMGJfPzOEDuN0sXcmzJQNVT-_sKEU' },
+  ],
+  '/v1/recovery/dead-man-switch': [{ url: 'https://heartbeats.example/ping/7c1e' }],
   '/v1/operator': [{ name: 'Northwind Web' }],
   '/v1/report-links': [report],
   '/v1/report-emails': [{ ...report, email: { channel: 'ops', to: ['billing@example.com'] } }],

@@ -38,6 +38,7 @@ export const CONSOLE_PATHS = [
   '/transparency',
   '/settings',
   '/diagnostics',
+  '/recovery',
   '/audit',
   '/on-call',
   '/people',

@@ -13,6 +13,7 @@ import { selectBackupStatus } from '../../../platform/backups/backup-table.ts';
 import { networkGrade } from '../../../fleet/regions/grade.ts';
 import { selectGauges } from '../../../publishing/metrics/gauges-table.ts';
 import { selectNewestCheckpoint } from '../../../platform/store/checkpoints.ts';
+import { showRecoveryFile } from '../../../notifying/self-monitoring/recovery/recovery-file.ts';
 import { shownSettings } from '../../../notifying/self-monitoring/shown-settings.ts';
 import { selectSystem } from '../../../notifying/self-monitoring/system-table.ts';
 import { selectCoordinatorStates } from '../../../notifying/self-monitoring/coordinator-state-table.ts';
@@ -38,7 +39,9 @@ export function systemRoutes(app: Router, context: ApiContext): void {
     scope: 'read',
     summary: 'Show the main settings that this coordinator runs with, without secrets',
     response: { 200: Strict({ settings: Type.Array(ServerSetting) }) },
-    handler: () => ({ settings: shownSettings(context.settings) }),
+    handler: () => ({
+      settings: shownSettings({ ...context.settings, deadMan: findSwitch(context) }),
+    }),
   });
 }
 
@@ -63,7 +66,7 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
     },
     health,
     lastResort: {
-      hasDeadManSwitch: context.settings.deadMan !== null,
+      hasDeadManSwitch: findSwitch(context) !== null,
       agents: context.lastResort.agents,
     },
     evidence: { level, sentence, raise, notes: [...notes] },
@@ -90,6 +93,9 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
   };
 }
 
+const findSwitch = ({ settings, lastResort }: ApiContext) =>
+  settings.deadMan ?? lastResort.storedSwitch;
+
 type Stored = NonNullable<SystemResource['stored']>;
 
 async function storedOf(context: ApiContext): Promise<Stored> {
@@ -100,10 +106,12 @@ async function storedOf(context: ApiContext): Promise<Stored> {
   const newest = await selectNewestCheckpoint(database, { cosigned: true });
   const { checkpoint, logSize, outboxWaiting, outboxOldestSeconds } = gauges;
   const backup = await selectBackupStatus(database);
+  const recoveryFile = await showRecoveryFile(context);
   const evidenceCheck = await selectEvidenceCheck(database);
   return {
     ...(evidenceCheck !== null && { evidenceCheck }),
     ...(backup !== null && { backup }),
+    ...(recoveryFile !== null && { recoveryFile }),
     database: { version, bytes, skewMs },
     coordinators: replicas.length,
     replicas,

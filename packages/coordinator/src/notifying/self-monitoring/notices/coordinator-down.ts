@@ -74,7 +74,7 @@ const isAboutCoordinator = ({ topic, subject }: FiringNotice): boolean =>
 function describeOutage({ failures }: CoordinatorDown, sinceMs: number): FiringNotice {
   const detail =
     `The coordinator on ${hostname()} is not running, so outages go unnoticed: ${failures.join('; ')}. ` +
-    'Restarts continue. The reason is in the server’s output, and in logs/coordinator.log in the data folder';
+    'The reason is in the server’s output, and in logs/coordinator.log in the data folder';
   return {
     topic: 'selfcheck.failing',
     subject: SUBJECT,

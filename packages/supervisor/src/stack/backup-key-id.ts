@@ -1,12 +1,12 @@
 /** Tells which backups are this server's, without loading the cipher. */
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { decodeText } from '@trustmonitor/protocol';
+import { decodeText, findBackupKey } from '@trustmonitor/protocol';
 import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 
 /** Empty if the file holds none. */
 export const findKey = (bytes: Uint8Array, file: string): string =>
-  /^\s*(AGE-SECRET-KEY-1\w+)\s*$/m.exec(decodeText(bytes, file))?.[1] ?? '';
+  findBackupKey(decodeText(bytes, file));
 
 /** Part of the names of backups, so that servers that share a folder keep their own. */
 export const keyIdOf = (key: string): string => hash('sha256', key).slice(0, 8);

@@ -1,16 +1,14 @@
 /**
  * The key of a server's backups: an age identity. The server keeps it to read its backups back; the
- * operator needs a copy elsewhere, since it is lost with the server.
+ * recovery file is the operator's copy.
  */
 import { existsSync } from 'node:fs';
-import { mkdir, readFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import type { Places } from '@trustmonitor/cli-base/data-folder/installed-server';
 import { writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
-import { pathsOf, type StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
-import { findKey } from './key-id.ts';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+import { findKey } from './backup-key-id.ts';
 import { giveToOwnerOf } from './owner.ts';
 
 /** X25519, because the `age` of stable distributions cannot open a backup with a post-quantum key. */
@@ -27,19 +25,9 @@ export async function ensureBackupKey({ backupKeyFile, root }: StackPaths): Prom
   return readBackupKey(backupKeyFile);
 }
 
-/** If there is no key yet: makes one, and leaves a copy where `doctor` sees whether it was taken. */
-export async function handOutBackupKey(places: Places): Promise<boolean> {
-  const paths = pathsOf(places.data);
-  if (existsSync(paths.backupKeyFile)) return false;
-  await ensureBackupKey(paths);
-  await mkdir(dirname(places.backupKey), { recursive: true, mode: 0o700 });
-  await writeAtomically(places.backupKey, await readFile(paths.backupKeyFile, 'utf8'), 0o600);
-  return true;
-}
-
 /** Throws `config.invalid`. */
 export async function readBackupKey(file: string): Promise<string> {
-  const hint = 'name the backup.key that was kept off the server with --key';
+  const hint = 'name the server’s recovery file with --key';
   const bytes = await readFile(file).catch((cause: unknown) => {
     const isDenied = (cause as NodeJS.ErrnoException).code === 'EACCES';
     throw new TrustMonitorError('config.invalid', `${file} cannot be read`, {
