@@ -224,6 +224,8 @@ const ELSEWHERE = [
   ...['/v1/demo/break', '/v1/demo/regions/{region}/break', '/v1/demo/restore'],
   // Need `up`: test/program/demo-end.test.ts.
   ...['/v1/demo', '/v1/demo/end', '/v1/demo/retire'],
+  // Need the backup key and the root key: recovery.test.ts.
+  ...['', '/file', '/confirmation', '/dead-man-switch'].map((rest) => `/v1/recovery${rest}`),
   // Need an escalation: escalations.test.ts.
   ...['/v1/incidents/{id}/escalate', '/v1/warnings/{id}/escalate', '/v1/alerts/{id}/escalate'],
   // Need a browser's votes: captures.test.ts and test/checks/browser.test.ts.
