@@ -29,10 +29,10 @@ export async function convertStoredData(deps: Common): Promise<void> {
     'open-alerts': () => completeOpenAlerts(database),
     'paused-incidents': () => closePausedIncidents(deps),
     notices: () => convertNotices(deps),
-    addresses: () => sealStoredAddresses(database, deps.secretBox),
     judgements: () => turnOnJudgements(deps),
   });
   // At every start, because the previous release writes more for as long as it runs beside this one.
   await convertListedUnobserved(deps);
   await assignEarlierWrites(database);
+  await sealStoredAddresses(database, deps.secretBox);
 }

@@ -26,6 +26,8 @@ export class Answer {
   values: Readonly<Record<string, JSONValue>> | null = null;
   /** Whether a text in `values` counts as a number where it is compared with one. */
   hasNumbersAsText = false;
+  /** Whether the content is a database's, whose texts stay out of evidence. */
+  isFromDatabase = false;
   lossPercent: number | null = null;
   /** What a browser measured, and for a count the first of what it counts. */
   page: Partial<Record<PageMetric, { readonly value: number; readonly first?: string }>> = {};

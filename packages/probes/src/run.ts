@@ -22,7 +22,7 @@ import { decodeText } from './charset.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { Answer, emptyObservation, emptyPhases } from './observation.ts';
 import type { Issued } from './x509.ts';
-import { echoesOf, redacted, withoutSecrets } from './secrets.ts';
+import { echoesOf, redacted, quoteSafely, withoutSecrets } from './secrets.ts';
 import { stalledMs, watchStalls } from './stalls.ts';
 import { Stopwatch } from './stopwatch.ts';
 import { addPhases, timesWithin } from './timing.ts';
@@ -309,7 +309,7 @@ export class Run {
     if (failure !== null && this.quotable !== null) {
       // Redact before truncating: a partial secret would not be recognised.
       const content = decodeText(this.quotable, this.answer.headers.get('content-type') ?? '');
-      const text = withoutSecrets(content, this.sensitive);
+      const text = quoteSafely(content, this.sensitive);
       this.seen.bodyExcerpt = excerpt(text, MAX_EXCERPT_CHARS);
     }
     const response =

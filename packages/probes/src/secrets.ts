@@ -1,5 +1,5 @@
 /** Redacts secrets from reports. */
-import { secretPartsOf, type Secrets } from '@trustmonitor/protocol';
+import { secretPartsOf, withoutCredentials, type Secrets } from '@trustmonitor/protocol';
 import { encodeHtml } from './encode-html.ts';
 import type { Attempt } from './probe.ts';
 
@@ -83,17 +83,9 @@ export function redacted(attempt: Attempt, values: readonly string[]): Attempt {
   };
 }
 
-/** For credentials that the monitor does not know: responses quote connection strings and headers. */
-export function withoutCredentials(text: string): string {
-  return text
-    .replaceAll(/(\/\/)[^\s/@]+@/g, '$1[secret]@')
-    .replaceAll(/\b(Bearer|Basic) (?=[a-z]*[\dA-Z])[\w.~+/=-]{8,}/g, '$1 [secret]')
-    .replaceAll(
-      /\b(?:eyJ[\w-]+\.|[rs]k_(?:live|test)_|gh[opsu]_|xox[abp]-|AKIA)[\w.-]{8,}/g,
-      '[secret]',
-    )
-    .replaceAll(
-      /(?<![a-z])(pass(?:word|wd)?|pwd|secret|token|api[_-]?key)(["']?\s*[=:]\s*)(?:"[^"]*"|'[^']*'|[^\s;,&]+)/gi,
-      '$1$2[secret]',
-    );
-}
+/** Reports quote far less. */
+const MAX_QUOTED_CHARS = 8_192;
+
+/** The start of a target's own words, without the monitor's secrets, and without credentials that it does not know. */
+export const quoteSafely = (text: string, secrets: readonly string[]): string =>
+  withoutCredentials(withoutSecrets(text, secrets).slice(0, MAX_QUOTED_CHARS));

@@ -83,6 +83,7 @@ export {
   secretFieldsIn,
   secretPartsOf,
 } from './check-definitions/looks-secret.ts';
+export { withoutCredentials } from './check-definitions/without-credentials.ts';
 export * from './resources/group-page.ts';
 export * from './resources/page-subscribers.ts';
 export * from './resources/status-page.ts';

@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import { excerpt, MAX_DETAIL, messageOf, statusClass } from '../failure.ts';
 import type { Run } from '../run.ts';
-import { withoutSecrets } from '../secrets.ts';
+import { quoteSafely, withoutSecrets } from '../secrets.ts';
 import { hidesKeyExchange, inspect } from './evaluate-one.ts';
 import { describeNearMiss } from './near-miss.ts';
 
@@ -89,13 +89,22 @@ function describeFailure(assertion: Assertion, run: Run) {
   // The actual value is usually quoted as JSON, which escapes parts of a secret.
   const secrets = run.sensitive.flatMap((one) => [one, JSON.stringify(one).slice(1, -1)]);
   // Redact before truncating: a partial secret would not be recognised.
-  const actual = excerpt(withoutSecrets(found.actual, secrets), MAX_ACTUAL);
+  const actual = isStoredText(assertion, found.actual, run)
+    ? 'another value, which is not quoted'
+    : excerpt(quoteSafely(found.actual, secrets), MAX_ACTUAL);
   const expected = withoutSecrets(formatAssertion(assertion), run.sensitive);
   const seen =
     alike === null ? `${excerpt(where, 100)} was ${actual}` : withoutSecrets(alike, secrets);
   const detail = `expected ${excerpt(expected, 160)}, but ${seen}`;
   return { expected, actual, where, detail };
 }
+
+/** Counts, measurements and truth values, and the words for no value, each perhaps with a hint. */
+const FIGURE = /^(?:"?(?:-?\d{1,13}(?:\.\d+)?|true|false|t|f)"?|null|missing|empty)(?: \([^()]*\))?$/;
+
+/** Nothing tells a password or a person's name in a database from its other texts. */
+const isStoredText = (assertion: Assertion, actual: string, { answer }: Run): boolean =>
+  answer.isFromDatabase && needsContent([assertion]) && !FIGURE.test(actual);
 
 function classOf(assertion: Assertion, status: number | null): FailureClass {
   switch (assertion.subject) {

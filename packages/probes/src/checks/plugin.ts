@@ -10,7 +10,7 @@ import type { Plugin } from '../plugins/catalogue.ts';
 import type { PluginHost } from '../plugins/host.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { withoutSecrets } from '../secrets.ts';
+import { quoteSafely, withoutSecrets } from '../secrets.ts';
 
 /** The program's timeout is this much shorter, so that it can report before it is killed. */
 const REPORT_MARGIN_MS = 1_000;
@@ -99,11 +99,11 @@ function recordOutput(run: Run, { text, measurements }: PluginOutput): void {
 function judgeStatus(run: Run, plugin: Plugin, { status, stderr }: Ended, { line }: PluginOutput) {
   if (status === 0) return;
   if (line === '') {
-    const why = withoutSecrets(stderr.trim(), run.sensitive);
+    const why = quoteSafely(stderr.trim(), run.sensitive);
     const ended = `${plugin.name} ended with ${status} and printed nothing`;
     throw new ProbeFailure('plugin_unknown', why === '' ? ended : `${ended}; stderr: ${why}`);
   }
-  const detail = excerpt(withoutSecrets(line, run.sensitive), MAX_DETAIL);
+  const detail = excerpt(quoteSafely(line, run.sensitive), MAX_DETAIL);
   switch (status) {
     case 1:
       run.warn('plugin_warning', detail);

@@ -24,7 +24,7 @@ import { hostAndPort } from '../net/host-name.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { withoutSecrets } from '../secrets.ts';
+import { quoteSafely } from '../secrets.ts';
 import { reveal, revealHeaders } from '../reveal.ts';
 
 const MAX_MESSAGE_BYTES = INPUT_LIMITS['websocket-bytes'].value;
@@ -97,7 +97,7 @@ async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promis
     });
   } catch (error) {
     if (last === undefined || !isReadFailure(error)) throw error;
-    const quoted = JSON.stringify(excerpt(withoutSecrets(last.toString(), run.sensitive), 200));
+    const quoted = JSON.stringify(excerpt(quoteSafely(last.toString(), run.sensitive), 200));
     throw new ProbeFailure(
       'assertion_failed',
       `expected /${expect ?? ''}/, but the last message was ${quoted}`,

@@ -3,12 +3,11 @@ import { STATUS_CODES } from 'node:http';
 import type { CheckDefinition, Finding } from '@trustmonitor/protocol';
 import { excerpt } from '../failure.ts';
 import type { Run } from '../run.ts';
-import { withoutCredentials, withoutSecrets } from '../secrets.ts';
+import { quoteSafely } from '../secrets.ts';
 import { complaintsIn } from './complaints.ts';
 
 const MAX_CHARS = 160;
 const MAX_LINES = 4;
-const MAX_TEXT_CHARS = 2_000;
 /** Parsing larger responses would stall the agent. */
 const MAX_READ_BYTES = 262_144;
 /** Beyond this, an error page is a stack trace or a whole web site. */
@@ -21,10 +20,7 @@ export async function cluesIn(run: Run, check: CheckDefinition): Promise<Finding
   if (status === null || content === null) return [];
   if (content.length === 0 || content.length > MAX_READ_BYTES) return [];
   const clean = (text: string): string =>
-    excerpt(
-      withoutCredentials(withoutSecrets(text, run.sensitive).trim().slice(0, MAX_TEXT_CHARS)),
-      MAX_CHARS,
-    );
+    excerpt(quoteSafely(text.trim(), run.sensitive), MAX_CHARS);
   // The query may hold a token, and the path of a step may be a saved value.
   const path = clean(new URL(check.url).pathname);
   const about = {

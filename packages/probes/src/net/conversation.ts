@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { closedFailure, excerpt, isReadFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
-import { withoutSecrets } from '../secrets.ts';
+import { quoteSafely } from '../secrets.ts';
 import { type Endpoint, upgradeToTls } from './connect.ts';
 import type { TlsProfile } from './tls-profile.ts';
 
@@ -36,7 +36,7 @@ export function wrongReply(
 ): ProbeFailure {
   // Redact before truncating, in the encoding that the reply was read in.
   const secrets = run.sensitive.map((secret) => Buffer.from(secret).toString('latin1'));
-  const detail = `expected ${wanted}, but received ${show(withoutSecrets(reply, secrets))}`;
+  const detail = `expected ${wanted}, but received ${show(quoteSafely(reply, secrets))}`;
   return new ProbeFailure('assertion_failed', detail);
 }
 

@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { codeOf, excerpt, ProbeFailure, socketFailure } from '../failure.ts';
 import { connectTo } from '../net/connect.ts';
-import { withoutSecrets } from '../secrets.ts';
+import { quoteSafely } from '../secrets.ts';
 import { asJson, notProtocol, probeBy, refusal, type Visit } from './frame.ts';
 import { MAX_ANSWER_BYTES, tooLarge } from './wire.ts';
 
@@ -104,7 +104,7 @@ function findStuckStart(
 
 function findIllness({ run }: Visit, health: State['Health']): string | null {
   if (health?.Status !== 'unhealthy') return null;
-  const output = withoutSecrets(health.Log?.at(-1)?.Output?.trim() ?? '', run.sensitive);
+  const output = quoteSafely(health.Log?.at(-1)?.Output?.trim() ?? '', run.sensitive);
   return output === '' ? 'is unhealthy' : `is unhealthy: ${excerpt(output, 200)}`;
 }
 

@@ -8,13 +8,14 @@ import type { Answer } from '../observation.ts';
 import type { Attempt, Probe, ProbeContext } from '../probe.ts';
 import { reveal } from '../reveal.ts';
 import type { Run } from '../run.ts';
-import { withoutSecrets } from '../secrets.ts';
+import { quoteSafely } from '../secrets.ts';
 
 /** What assertions see. Without `json`, JSON paths read the text. */
 export interface Value {
   readonly text: string | Buffer;
   readonly json?: Answer['values'];
   readonly hasNumbersAsText?: boolean;
+  readonly isFromDatabase?: boolean;
 }
 
 export const asJson = (value: object): Value => ({ text: JSON.stringify(value) });
@@ -68,6 +69,7 @@ export function visitService(
     answer.contentBytes = answer.content.length;
     answer.values = value.json ?? null;
     answer.hasNumbersAsText = value.hasNumbersAsText ?? false;
+    answer.isFromDatabase = value.isFromDatabase ?? false;
     run.markRestAsProcessing();
   });
 }
@@ -96,7 +98,7 @@ export function withClient<Client>(
 export const refusal = (run: Run, words: string, isOfLogin = false): ProbeFailure =>
   new ProbeFailure(
     isOfLogin ? 'login_refused' : 'service_error',
-    withoutSecrets(words, run.sensitive),
+    quoteSafely(words, run.sensitive),
   );
 
 export const notProtocol = (name: string): ProbeFailure =>

@@ -24,6 +24,7 @@ export function valueOfRows(columns: readonly Column[], rows: readonly Row[]): V
     text: rows[0]?.[0] ?? '',
     // `SHOW STATUS` and `SHOW max_connections` give their numbers in text columns.
     hasNumbersAsText: true,
+    isFromDatabase: true,
     json: {
       value: typed[0]?.[0] ?? null,
       count: rows.length,

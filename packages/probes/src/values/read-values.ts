@@ -16,13 +16,14 @@ import {
   type ProbedValue,
   type ValueFlaw,
   type ValueSource,
+  withoutCredentials,
 } from '@trustmonitor/protocol';
 import { withinTime } from '../engines.ts';
 import { excerpt } from '../failure.ts';
 import { challengeIn } from '../http/turned-away.ts';
 import type { Attempt, ProbeContext, ReadValues } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { withoutCredentials, withoutSecrets } from '../secrets.ts';
+import { withoutSecrets } from '../secrets.ts';
 import { MAX_FINDINGS } from '../timing.ts';
 import { isPage, listFields } from './list-fields.ts';
 import { describeSurroundings } from './missing.ts';

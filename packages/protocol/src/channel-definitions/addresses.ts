@@ -10,6 +10,8 @@ export const CONCEALED = '***';
 const CREDENTIALS = /(?<=^https?:\/\/[/\\\s]*)[^/?#]+(?=@)/;
 /** ntfy, for one, takes a password as `?auth=`. */
 const QUERY = /(?<=^[^?#]*\?)[^#]+/;
+/** With its query. Nothing tells a receiver's token from the rest of its path. */
+const PATH = /(?<=^https?:\/\/[/\\\s]*[^/\\?#]+[/\\]).+/s;
 
 interface AnyChannel {
   readonly type: ChannelType;
@@ -35,14 +37,15 @@ export function replaceAddressSecrets<C extends AnyChannel>(
     const by = (part: string) => (value: string) =>
       replace({ field, name: `${field}.${part}`, value });
     const replaced = address.replace(CREDENTIALS, by('credentials'));
-    // Of a sensitive address readers see only the host, and editors need the rest.
-    const keepsQuery = sensitiveFieldsOf(type).includes(field);
-    return [field, keepsQuery ? replaced : replaced.replace(QUERY, by('query'))] as const;
+    const hasSecretPath = sensitiveFieldsOf(type).includes(field) && PATH.test(replaced);
+    return [
+      field,
+      hasSecretPath ? replaced.replace(PATH, by('path')) : replaced.replace(QUERY, by('query')),
+    ] as const;
   });
   return Object.fromEntries(fields) as unknown as C;
 }
 
-/** The channel as the API shows it. Releases before 0.7.0 stored these secrets in the address. */
 export const concealAddresses = <C extends AnyChannel>(channel: C): C =>
   replaceAddressSecrets(channel, () => CONCEALED);
 

@@ -22,9 +22,8 @@ export const WEBHOOK = channelKind('webhook', {
     isHosted: false,
   },
   destination: ['url'],
-  /** Not stored as a secret, because a receiver should verify the signature. A password in it is one (`addresses.ts`). */
   fields: { url: PublicUrl },
-  /** Many receivers take a token in the path. */
+  /** Many receivers take a token in the path, so all but the host is a secret (`addresses.ts`). */
   sensitive: ['url'],
   /** Several only during rotation; each one signs. */
   secrets: { secrets: optionalSecrets(5, SIGNING_SECRET) },

@@ -9,7 +9,7 @@ const HARMLESS_KEY = /^(?:cache|idempotency|partition|primary|public|routing|sor
 const SWITCH = /^(?:|true|false|yes|no|on|off|none|null|\d)$/i;
 
 /** Issuers give their tokens these prefixes so that scanners find them. */
-const ISSUED =
+export const ISSUED =
   /\b(?:[sr]k_(?:live|test)_\w{10}|sk-[\w-]{20}|whsec_\w{10}|gh[pousr]_\w{20}|github_pat_\w{20}|glpat-[\w-]{16}|xox[abeprs]-[\w-]{10}|A[KS]IA[A-Z0-9]{16}|AIza[\w-]{30}|npm_\w{30}|SG\.[\w-]{16}|eyJ[\w-]{8,512}\.eyJ)|-----BEGIN [A-Z ]{0,20}PRIVATE KEY/;
 const LOGIN = /^(?:bearer|basic|token) [\w.~+/=-]{8,}$|^[a-z][\w+]{0,20}:\/\/[^/\s:@]*:[^/\s@]+@/i;
 

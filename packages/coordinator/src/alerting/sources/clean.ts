@@ -1,13 +1,13 @@
 /** Makes a sender's words safe to store and show. Long text is cut, because a refusal would lose a page. */
 import { cut, cutBytes } from '@trustmonitor/channels';
-import { cleanText, markUnsafe } from '@trustmonitor/protocol';
+import { cleanText, markUnsafe, withoutCredentials } from '@trustmonitor/protocol';
 import type { Content } from './formats/format.ts';
 
 /** Labels fit a selector, and eight values the index of the router's groups. */
 const MAX = { labels: 100, name: 63, value: 200, valueBytes: 256, links: 4, url: 2_000 };
 
 export const cleanWithin = (text: string, limit: number, kind: 'line' | 'lines' = 'line'): string =>
-  cut(markUnsafe(cleanText(text.slice(0, 2 * limit), kind)), limit);
+  cut(markUnsafe(withoutCredentials(cleanText(text.slice(0, 2 * limit), kind))), limit);
 
 export function cleanContent({ summary, details, labels, links }: Content) {
   const pairs = Object.entries(labels)

@@ -9,7 +9,6 @@ import {
   CHANNEL_KIND,
   CONCEALED,
   TrustMonitorError,
-  concealAddresses,
   listAddressSecrets,
   openChannel,
   publishChannel,
@@ -22,7 +21,7 @@ import {
   type OpenedChannel,
 } from '@trustmonitor/protocol';
 import { checkTemplate } from '@trustmonitor/channels';
-import { ownerOf, sealAddresses, unsealAddresses } from './address-secrets.ts';
+import { ownerOf, sealAddresses, showAddresses, unsealAddresses, withoutStoredForm } from './address-secrets.ts';
 import { checkWording } from '../../messages/wording/check.ts';
 import { auditedFields, type View } from '../../platform/resources/index.ts';
 import { type SecretBox, isSealedValue } from '../../platform/runtime/secret-box.ts';
@@ -112,7 +111,7 @@ export function viewOf({ definition, sealedSecrets }: StoredChannel): View<Chann
     );
     return [[field, sealed.length === 0 ? value : [value, ...sealed]]];
   });
-  return { definition: concealAddresses(definition), hidden: Object.fromEntries(hidden) };
+  return { definition: showAddresses(definition), hidden: Object.fromEntries(hidden) };
 }
 
 /** The fields that its type declares, and any address with a user or a query. */
@@ -148,10 +147,7 @@ export function sealChannel(
   checkWording(input.wording);
   const { channel: definition, secrets } = publishChannel(input, keep);
   const sealed = Object.entries(secrets).map(([name, value]) => [name, seal(name, value)] as const);
-  const channel = { definition, sealedSecrets: Object.fromEntries(sealed) };
-  // Before 0.7.0 addresses were stored whole. Sealing one here would show as a change, so a conversion does that.
-  const isUnchanged = stored !== null && digestOfChannel(channel) === digestOfChannel(stored);
-  return isUnchanged ? channel : sealAddresses(channel, seal);
+  return sealAddresses({ definition, sealedSecrets: Object.fromEntries(sealed) }, seal);
 }
 
 /** Puts the stored credentials where an address has `***`. */
@@ -161,7 +157,7 @@ function restoreAddresses(
   box: SecretBox,
 ): { input: ChannelInput; kept: KeptSecret[] } {
   const kept: KeptSecret[] = [];
-  const input = replaceAddressSecrets(written, ({ field, name, value }) => {
+  const input = replaceAddressSecrets(withoutStoredForm(written), ({ field, name, value }) => {
     if (value !== CONCEALED) return value;
     const secret = { name, pointer: `/${field}` };
     const known =
@@ -225,6 +221,7 @@ function findBoundChange(
     );
   return ['type', ...Object.keys({ ...definition, ...input })].find((field) => {
     if (HARMLESS.has(field) || field === 'lastResort') return false;
+    if (field === 'secrets' && input.type === 'webhook') return false;
     if (!secretFieldsOf(input.type).includes(field))
       return !isDeepStrictEqual(now?.[field], before?.[field]);
     return [now?.[field]].flat().some((one) => typeof one === 'string' && !isStored(field, one));

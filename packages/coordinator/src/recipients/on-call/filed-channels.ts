@@ -2,7 +2,6 @@
 import {
   MAX_PERSONAL_CHANNELS,
   PERSONAL_CHANNEL_KIND,
-  concealAddresses,
   formatDuration,
   type FieldError,
   type FiledPersonalChannel,
@@ -30,6 +29,7 @@ import { newPersonalId, readPersonalChannel, type Described } from './personal-i
 import { noAccount } from './rotations.ts';
 import { changeDestination, retireDestination } from '../channels/destination.ts';
 import { findPersonalChannel } from './people.ts';
+import { showAddresses } from '../channels/address-secrets.ts';
 import { unsealChannel } from '../channels/channels.ts';
 
 type Shown = View<FiledPersonalChannel>;
@@ -45,7 +45,7 @@ function viewOf(
   { afterMs, definition, sealedSecrets }: Described,
 ): Shown {
   const after = afterMs === 0 ? {} : { after: formatDuration(afterMs) };
-  const shown = definition.by === 'channel' && { channel: concealAddresses(definition.channel) };
+  const shown = definition.by === 'channel' && { channel: showAddresses(definition.channel) };
   return {
     definition: { id, person: person.toLowerCase(), ...definition, ...shown, ...after },
     hidden: definition.by === 'channel' ? { channel: [definition.channel, sealedSecrets] } : {},

@@ -51,7 +51,7 @@ test.each([
 
 test.each([
   ['  two\r\nlines\t ', 'two lines'],
-  ['\u001b[2Jgone\0', '[2Jgone'],
+  ['\u001b[2Jgone\0', 'gone'],
   ['right\u202eto left', 'right to left'],
   ['half \ud800', 'half \ufffd'],
   [' \n', null],

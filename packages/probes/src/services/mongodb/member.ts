@@ -61,5 +61,5 @@ export async function runCommand(
     const close = { killCursors: ns.slice(ns.indexOf('.') + 1), cursors: [id] };
     await connection.command(database, close).catch(() => undefined);
   }
-  return { text: EJSON.stringify(reply) };
+  return { text: EJSON.stringify(reply), isFromDatabase: true };
 }

@@ -27,7 +27,7 @@ async function talk(visit: Visit, endpoint: Endpoint, redirects: string[]): Prom
     const inspect = async () =>
       (key === undefined ? await findRefusal(wire) : null) ?? findImpairment(wire);
     judgeHealth(run, await askAside(run, inspect));
-    return { text: reply.value };
+    return { text: reply.value, isFromDatabase: true };
   }
   const [, kind = '', place = ''] = /^(MOVED|ASK) \d+ (\S+)$/.exec(reply.error) ?? [];
   const next = parseNamedHost(place);

@@ -1,18 +1,14 @@
 /** Notification channels. */
 import {
-  type Channel,
   ChannelApproval,
   Slug,
   Strict,
-  concealAddresses,
-  covers,
   WebPushKey,
   WordingPreview,
   WordingPreviewInput,
   CHANNEL_KIND,
 } from '@trustmonitor/protocol';
 import { selectChannelPage } from '../../../platform/store/channels.ts';
-import type { StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { reachIn } from '../../http/access/teams.ts';
@@ -22,6 +18,7 @@ import { etagOfState } from '../../http/preconditions.ts';
 import { vapidKeysOf } from '../../../recipients/channels/vapid.ts';
 import { isApproved, requireDeletable } from '../../../recipients/channels/change-channel.ts';
 import { ResourceRoutes } from '../../http/resources/routes.ts';
+import { showAddresses } from '../../../recipients/channels/address-secrets.ts';
 import { CHANNELS } from '../../../recipients/channels/resource.ts';
 
 const Path = Strict({ id: Slug });
@@ -31,12 +28,12 @@ export function channelRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'channels');
 
   new ResourceRoutes(api, context, {
-    kind: { ...CHANNEL_KIND, written: concealAddresses },
+    kind: { ...CHANNEL_KIND, written: showAddresses },
     storage: {
       ...CHANNELS,
       requireUnused: (db, { pruned: [id = ''] }) => requireDeletable(db, id),
     },
-    show: ({ definition }, { token }) => shown(definition, token),
+    show: ({ definition }) => showAddresses(definition),
     etagOf: ({ definition, sealedSecrets }) => etagOfState({ definition, sealedSecrets }),
     existsCode: 'channel.exists',
   })
@@ -50,7 +47,7 @@ export function channelRoutes(app: Router, context: ApiContext): void {
         );
         return (await select(after, limit)).map((definition) => ({ definition }));
       },
-      show: ({ definition }, { token }) => shown(definition, token),
+      show: ({ definition }) => showAddresses(definition),
     })
     .addGet()
     .addWrites();
@@ -80,15 +77,4 @@ export function channelRoutes(app: Router, context: ApiContext): void {
     response: { 200: WebPushKey },
     handler: () => ({ publicKey: vapidKeysOf(context.secretBox).publicKey }),
   });
-}
-
-/**
- * A webhook's path is a credential, so only tokens that may edit channels see it. Other types show
- * references to their secrets.
- */
-function shown(stored: Channel, token: StoredToken | null): Channel {
-  const channel = concealAddresses(stored);
-  if (channel.type !== 'webhook') return channel;
-  if (token !== null && covers(token.scopes, 'channels:write')) return channel;
-  return { ...channel, url: `${new URL(channel.url).origin}/...` };
 }

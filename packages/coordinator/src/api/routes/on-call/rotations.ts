@@ -83,13 +83,7 @@ export function filedChannelRoutes(app: Router, context: ApiContext): void {
     .addWrites();
 }
 
-function showFiled({ definition, owner }: Filed, { token }: FastifyRequest): object {
-  const { channel } = definition;
-  if (covers(token?.scopes ?? [], 'admin') || channel?.type !== 'webhook')
-    return { ...definition, owner };
-  const url = new URL(channel.url).origin + HIDDEN_PATH;
-  return { ...definition, owner, channel: { ...channel, url } };
-}
+const showFiled = ({ definition, owner }: Filed): object => ({ ...definition, owner });
 
 function shown(rotation: Rotation, token: StoredToken | null): Rotation {
   if (rotation.ical === undefined || covers(token?.scopes ?? [], 'channels:write')) return rotation;

@@ -159,8 +159,11 @@ function readPing({ params, query, body, routeOptions }: PingRequest, atMs: numb
   const code = params.exitCode === undefined ? null : Number(params.exitCode);
   const { kind, unknown } = readSignal(code === null || code === 0 ? pingKind : 'fail', query);
   const exitCode = code !== null && Number.isInteger(code) && code >= 0 && code < 256 ? code : null;
-  const { first, last } = (body ?? { first: '', last: '' }) as Output;
-  const said = [query.msg, query.error].join(' ').trim();
+  const output = (body ?? { first: '', last: '' }) as Output;
+  // A script that traces its commands prints its ping URL.
+  const hide = (text: string): string => text.replaceAll(params.secret, '[secret]');
+  const [first, last] = [hide(output.first), hide(output.last)];
+  const said = hide([query.msg, query.error].join(' ').trim());
   // Except at `/fail`, the body is the job's output, which stays out of the signed result.
   const reasons = [said, pingKind === 'fail' ? first : '', unknown ?? ''];
   const message = reasons.map((one) => cleanMessage(one)).find((one) => one !== null);
