@@ -740,6 +740,7 @@ CREATE TABLE account (
   calendar_version integer NOT NULL DEFAULT 0,
   announced_rotations text[],
   paged_for text,
+  refused_at timestamp with time zone,
   CONSTRAINT account_pkey PRIMARY KEY (id),
   CONSTRAINT account_check CHECK (email IS NOT NULL OR person_id IS NOT NULL),
   CONSTRAINT account_paged_for_check CHECK (paged_for = ANY (ARRAY['all'::text, 'unrouted'::text, 'routed'::text])),
@@ -2015,6 +2016,14 @@ CREATE TABLE proof_link (
   CONSTRAINT proof_link_pkey PRIMARY KEY (incident)
 );
 
+CREATE TABLE provider_grant (
+  token_id bigint NOT NULL,
+  sealed_token text NOT NULL,
+  asked_at timestamp with time zone NOT NULL,
+  confirmed_at timestamp with time zone,
+  CONSTRAINT provider_grant_pkey PRIMARY KEY (token_id)
+);
+
 CREATE TABLE published_monitor (
   page text NOT NULL,
   monitor text NOT NULL,
@@ -2994,6 +3003,7 @@ ALTER TABLE person ADD CONSTRAINT person_token_id_fkey FOREIGN KEY (token_id) RE
 ALTER TABLE personal_channel ADD CONSTRAINT personal_channel_account_fkey FOREIGN KEY (account) REFERENCES account(id) ON DELETE CASCADE;
 ALTER TABLE ping ADD CONSTRAINT ping_monitor_fkey FOREIGN KEY (monitor) REFERENCES monitor(id);
 ALTER TABLE proof_link ADD CONSTRAINT proof_link_incident_fkey FOREIGN KEY (incident) REFERENCES incident(id);
+ALTER TABLE provider_grant ADD CONSTRAINT provider_grant_token_id_fkey FOREIGN KEY (token_id) REFERENCES token(id) ON DELETE CASCADE;
 ALTER TABLE published_monitor ADD CONSTRAINT published_monitor_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE record ADD CONSTRAINT record_incident_fkey FOREIGN KEY (incident) REFERENCES incident(id);
 ALTER TABLE record ADD CONSTRAINT record_replaced_in_fkey FOREIGN KEY (replaced_in) REFERENCES incident(id);

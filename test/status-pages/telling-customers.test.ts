@@ -2,6 +2,7 @@
 // @module-tag scenario
 // @module-tag soak
 import type { Page } from 'playwright-core';
+import { pagePath, type StatusPage } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { freePort, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -36,7 +37,10 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     const visit = async (path = ''): Promise<number | undefined> => {
       // Routing turns the browser's cache off.
       await visitor.route('**/status/**', (route) => route.continue());
-      return (await visitor.goto(`/status/system-status/${path}`))?.status();
+      const stored = await api.call<StatusPage>('GET', '/v1/status-pages/system-status');
+      return (
+        await visitor.goto(pagePath({ ...stored.body, id: 'system-status' }) + path)
+      )?.status();
     };
 
     test('a new page is an empty draft until it is published', async () => {

@@ -1,5 +1,5 @@
 /** The agent's settings: the only file of this process that reads the environment. */
-import { resolve } from 'node:path';
+import { delimiter, resolve } from 'node:path';
 import { parseVkey } from '@trustmonitor/evidence';
 import { createGuard, type Plugin } from '@trustmonitor/probes';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
@@ -65,6 +65,12 @@ export const AGENT_SETTINGS = {
     what: 'YAML file listing the programs that plugin checks may run (docs/plugins.md). Default: none.',
     fallback: '',
     parse: (text) => (text === '' ? new Map<string, Plugin>() : readPluginsFile(resolve(text))),
+  },
+  hiddenFromPlugins: {
+    name: 'TM_PLUGINS_HIDE',
+    what: 'Folders and files that plugins must not read, separated as in PATH. The data folder, and a server’s keys, are always hidden.',
+    fallback: '',
+    parse: (text) => text.split(delimiter).flatMap((path) => (path === '' ? [] : resolve(path))),
   },
   containerSockets: {
     name: 'TM_CONTAINER_SOCKETS',

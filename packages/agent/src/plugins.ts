@@ -37,9 +37,18 @@ export function readPluginsFile(path: string): Plugins {
   }
 }
 
+interface PluginSettings {
+  readonly plugins: Plugins;
+  readonly dataDirectory: string;
+  readonly hiddenFromPlugins?: readonly string[];
+}
+
+const NOT_ISOLATED =
+  'without user namespaces it could read the agent’s keys: allow them, or mark it `trusted: true` (docs/plugins.md)';
+
 /** A host for the plugins that can run here; other regions run the rest. */
 export async function findPlugins(
-  { plugins: listed, dataDirectory }: { readonly plugins: Plugins; readonly dataDirectory: string },
+  { plugins: listed, dataDirectory, hiddenFromPlugins = [] }: PluginSettings,
   log: Logger,
 ): Promise<PluginHost> {
   const found = new Map<string, Plugin>();
@@ -48,11 +57,20 @@ export async function findPlugins(
     if (reason === null) found.set(name, plugin);
     else log.warn({ plugin: name, program: plugin.program, reason }, 'a plugin cannot be run here');
   }
-  const host = await createPluginHost(found, dataDirectory);
-  if (found.size > 0) {
+  // The user's service manager listens there, and would run a command outside the namespaces.
+  const runtime = `/run/user/${process.getuid?.() ?? 0}`;
+  const host = await createPluginHost(found, [dataDirectory, ...hiddenFromPlugins, runtime]);
+  for (const { name: plugin, program } of found.values()) {
+    if (!host.plugins.has(plugin))
+      log.warn({ plugin, program, reason: NOT_ISOLATED }, 'a plugin cannot be run here');
+  }
+  if (host.plugins.size > 0) {
     const how =
       host.isolation === null ? 'they can read what the agent can' : 'isolated in namespaces';
-    log.info({ plugins: [...found.keys()] }, `plugins can be run, ${how}: see docs/plugins.md`);
+    log.info(
+      { plugins: [...host.plugins.keys()] },
+      `plugins can be run, ${how}: see docs/plugins.md`,
+    );
   }
   return host;
 }

@@ -24,6 +24,7 @@ import { MonthlyReporter } from './publishing/sla/reporter.ts';
 import { Registrar } from './history/evidence/rules/registrar.ts';
 import { Timestamper } from './history/evidence/timestamps/timestamper.ts';
 import { CalendarReader } from './recipients/on-call/calendar-reader.ts';
+import { GrantChecker } from './manage/sign-in/oidc/grants.ts';
 import { ShiftAnnouncer } from './notifying/delivery/shift-announcer.ts';
 import { CohortSettler } from './core/loop/cohort-settler.ts';
 import { MaintenancePlanner } from './history/maintenance/planner.ts';
@@ -115,7 +116,13 @@ function logTasks(
 /** Leader tasks that send notifications beside the router's. */
 export function notifyingTasks(
   { database, pool, bus, keyRings, secretBox, expiries, me, apiUrl, calm, clock, log }: Common,
-  { subscriberNetworks, timestampUrls, rdapBootstrapUrl, channelsFile: path }: CoordinatorConfig,
+  {
+    subscriberNetworks,
+    timestampUrls,
+    rdapBootstrapUrl,
+    channelsFile: path,
+    oidc,
+  }: CoordinatorConfig,
   {
     direct,
     onQueued,
@@ -150,6 +157,7 @@ export function notifyingTasks(
     }),
     new IncidentRepair({ database, apiUrl, onQueued, clock, log }),
     new SloWatch({ database, apiUrl, calm, clock, log }),
+    ...(oidc === null ? [] : [new GrantChecker({ database, secretBox, oidc, clock, log })]),
     new CalendarReader({ database, clock, log }),
     new ShiftAnnouncer({ database, apiUrl, clock, log }),
     new TrafficWatch({ database, apiUrl, clock, log }),

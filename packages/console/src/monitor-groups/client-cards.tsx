@@ -1,5 +1,10 @@
 /** What a group's client gets: a channel, a status page and a monthly report. */
-import type { Channel, NamedSlaResource, StatusPage } from '@trustmonitor/protocol';
+import {
+  pagePath,
+  type Channel,
+  type NamedSlaResource,
+  type StatusPage,
+} from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
 import { ChannelLine } from '../alerts/channel-line.tsx';
 import { reloadAll } from '../api/resource.ts';
@@ -74,7 +79,7 @@ function PageCard({ own, shared }: Related<StatusPage>) {
       {own.map((page) => {
         const { id, title, domain } = page;
         const url =
-          domain === undefined ? location.origin + served(`/status/${id}/`) : `https://${domain}/`;
+          domain === undefined ? location.origin + served(pagePath(page)) : `https://${domain}/`;
         return (
           <div key={id} className="group-part">
             <p>

@@ -2,7 +2,6 @@
 import { useState, type ReactNode } from 'react';
 import { Unchecked, write } from '../api/client.ts';
 import { reloadAll } from '../api/resource.ts';
-import { served } from '../base.ts';
 import { ChannelInput } from '../channels/channel-input.tsx';
 import { fieldsOf, kinds } from '../channels/channels.ts';
 import { isSelectableGroup } from '../model/selector.ts';
@@ -133,7 +132,7 @@ function SetUpForm(props: Props) {
             {...field('title')}
             required
             maxLength={100}
-            hint={`Anyone with the link ${served(`/status/${plan.statusPages?.[0]?.id ?? ''}/`)} can open it. It is not listed.`}
+            hint="Anyone with its link can open it. The link cannot be guessed."
             fault={errorAt('/statusPages')}
           />
         </PartFields>

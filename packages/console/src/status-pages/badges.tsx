@@ -1,6 +1,6 @@
 /** The badges of a page's monitors, each with the Markdown to copy. */
 import { route } from '@trustmonitor/client';
-import type { StatusPage } from '@trustmonitor/protocol';
+import { pagePath, type StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useResource } from '../api/resource.ts';
 import { served } from '../base.ts';
@@ -17,7 +17,8 @@ export function Badges({ page }: { readonly page: StatusPage }) {
   const monitors = data?.components.filter(({ monitored }) => monitored) ?? [];
   const monitor = monitors.find((one) => one.id === chosen) ?? monitors[0];
   if (monitor === undefined || draft === true || access !== 'public') return null;
-  const here = served(`/status/${id}/`);
+  const here = served(pagePath(page));
+  const badge = `badges/${monitor.publicId ?? monitor.id}`;
   const home = domain === undefined ? location.origin + here : `https://${domain}/`;
   const badges = [
     { what: 'status', file: '.svg' },
@@ -45,14 +46,10 @@ export function Badges({ page }: { readonly page: StatusPage }) {
       </div>
       {badges.map(({ what, file }) => (
         <div key={what} className="page-badge">
-          <img
-            src={`${here}badges/${monitor.id}${file}`}
-            alt={`Badge of the ${what}`}
-            height={20}
-          />
+          <img src={`${here}${badge}${file}`} alt={`Badge of the ${what}`} height={20} />
           <Copyable
             label={`Markdown of the ${what} badge`}
-            text={`[![${name} ${what}](${home}badges/${monitor.id}${file})](${home})`}
+            text={`[![${name} ${what}](${home}${badge}${file})](${home})`}
           />
         </div>
       ))}

@@ -1,6 +1,6 @@
 /** The settings of a status page that are not edited in place. */
 import { route } from '@trustmonitor/client';
-import type { StatusPage } from '@trustmonitor/protocol';
+import { pagePath, type StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useRegions } from '../api/regions.ts';
 import { useAll, useResource } from '../api/resource.ts';
@@ -203,7 +203,7 @@ function Embedding({ page, id, change }: OptionsProps) {
   // The text as typed keeps its unfinished line.
   const [typed, setTyped] = useState('');
   const isCurrent = readSites(typed).join() === embedOrigins.join();
-  const path = served(`/status/${id}/`);
+  const path = served(pagePath({ ...page, id }));
   const url = domain === undefined ? location.origin + path : `https://${domain}/`;
   const edit = (text: string): void => {
     const sites = readSites(text);
@@ -256,7 +256,7 @@ function describeListing(page: StatusPage): string {
     case 'public':
       return `${page.draft === true ? 'Once published, it' : 'It'} is listed at ${list}, where anyone can see its title and open it.`;
     case 'link':
-      return `It is not listed at ${list}. Anyone who knows or guesses its address can open it.`;
+      return `It is not listed at ${list}. Anyone who knows its address can open it.`;
     default:
       return `It is not listed at ${list}.`;
   }
@@ -273,7 +273,7 @@ function Access({ page, id, stored, change }: OptionsProps) {
           <Field
             label="Address"
             placeholder={id}
-            hint={served(`/status/${id}/`)}
+            hint={served(pagePath({ linkKey: '…', ...page, id }))}
             value={page.id}
             onValue={(text) => change({ id: text })}
           />

@@ -1,4 +1,5 @@
 /** Lists status pages with their ongoing incidents, and edits them as YAML. */
+import { pagePath } from '@trustmonitor/protocol';
 import { route } from '@trustmonitor/client';
 import { useState } from 'react';
 import { getVersioned, putVersioned, remove } from '../api/client.ts';
@@ -66,7 +67,7 @@ function PageList() {
               </b>{' '}
               <VisibilityTag page={rest} />
               <p>
-                <a href={served(`/status/${id}/`)}>{served(`/status/${id}/`)}</a>
+                <a href={served(pagePath({ id, ...rest }))}>{served(pagePath({ id, ...rest }))}</a>
                 {domain !== undefined && (
                   <>
                     {' '}

@@ -100,7 +100,8 @@ function describeFailure(assertion: Assertion, run: Run) {
 }
 
 /** Counts, measurements and truth values, and the words for no value, each perhaps with a hint. */
-const FIGURE = /^(?:"?(?:-?\d{1,13}(?:\.\d+)?|true|false|t|f)"?|null|missing|empty)(?: \([^()]*\))?$/;
+const FIGURE =
+  /^(?:"?(?:-?\d{1,13}(?:\.\d+)?|true|false|t|f)"?|null|missing|empty)(?: \([^()]*\))?$/;
 
 /** Nothing tells a password or a person's name in a database from its other texts. */
 const isStoredText = (assertion: Assertion, actual: string, { answer }: Run): boolean =>

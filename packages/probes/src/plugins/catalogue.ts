@@ -78,6 +78,8 @@ const Entry = Strict({
   timeout: Type.Optional(DurationInput),
   memory: Type.Optional(Size),
   output: Type.Optional(Size),
+  /** It also runs where the agent's keys cannot be hidden from it. */
+  trusted: Type.Optional(Type.Boolean()),
 });
 
 const File = Strict({ plugins: Type.Record(Type.String(), Entry, { maxProperties: 256 }) });
@@ -93,6 +95,7 @@ export interface Plugin {
   readonly timeoutMs: number;
   readonly memoryBytes: number;
   readonly outputBytes: number;
+  readonly isTrusted: boolean;
 }
 
 /** By name. */
@@ -137,6 +140,7 @@ function complete(name: string, entry: Static<typeof Entry>): Plugin {
     timeoutMs,
     memoryBytes: bytesOf(entry.memory ?? DEFAULTS.memory),
     outputBytes: bytesOf(entry.output ?? DEFAULTS.output),
+    isTrusted: entry.trusted ?? false,
   };
 }
 

@@ -13,11 +13,15 @@ export interface PluginHost {
   readonly running: Set<string>;
 }
 
-/** `hidden`: the folder that plugins must not see, as far as the system can hide it. */
-export async function createPluginHost(plugins: Plugins, hidden: string): Promise<PluginHost> {
+/** `hidden`: the paths that plugins must not see. Where they cannot be hidden, the host has only the trusted plugins. */
+export async function createPluginHost(
+  plugins: Plugins,
+  hidden: readonly string[],
+): Promise<PluginHost> {
+  const isolation = plugins.size === 0 ? null : await findIsolation(hidden);
   return {
-    plugins,
-    isolation: plugins.size === 0 ? null : await findIsolation(hidden),
+    plugins: new Map([...plugins].filter(([, { isTrusted }]) => isTrusted || isolation !== null)),
+    isolation,
     inheritedFiles: inheritedFiles(),
     running: new Set(),
   };

@@ -2,7 +2,7 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { createGuard, createPluginHost, readPlugins } from '../../src/index.ts';
 import { probeAt, wordFor } from '../support/probing.ts';
 
@@ -12,7 +12,7 @@ const keys = join(folder, 'keys');
 await mkdir(keys);
 await writeFile(join(keys, 'agent.key'), 'PRIVATE KEY');
 const SHELL = readPlugins({ plugins: { shell: { program: '/bin/sh' } } });
-const host = await createPluginHost(SHELL, keys);
+const host = await createPluginHost(SHELL, [keys]);
 const { isolation } = host;
 afterAll(() => rm(folder, { recursive: true }));
 
@@ -206,6 +206,39 @@ describe('a plugin runs', () => {
       expect(failure?.detail).toBe('seen:');
       const signalled = await run('kill -TERM $$', { isIsolated: true });
       expect(signalled.failure?.detail).toBe('own was ended by SIGTERM');
+    },
+  );
+
+  it('not at all if the keys cannot be hidden, unless it is trusted', async () => {
+    const plugins = readPlugins({
+      plugins: { any: { program: '/bin/sh' }, ours: { program: '/bin/sh', trusted: true } },
+    });
+    // Without `unshare`, as on a system that has no namespaces.
+    vi.stubEnv('PATH', folder);
+    const bare = await createPluginHost(plugins, [keys]).finally(() => vi.unstubAllEnvs());
+    expect([...bare.plugins.keys()]).toEqual(['ours']);
+  });
+
+  it.skipIf(because('needs namespaces', isolation === null))(
+    'without access to hidden files, or to folders around the keys',
+    { tags: 'scenario' },
+    async () => {
+      const [data, settings] = [join(folder, 'the server'), join(folder, 'server.env')];
+      await mkdir(join(data, 'agent'), { recursive: true });
+      for (const file of [join(data, 'root.key'), settings]) await writeFile(file, 'planted');
+      const always = [
+        '-c',
+        'echo seen:$(cat "$0/root.key" "$1" 2>/dev/null); exit 2',
+        data,
+        settings,
+      ];
+      const plugins = readPlugins({ plugins: { own: { program: '/bin/sh', always } } });
+      const hidden = [data, join(data, 'agent'), settings, join(folder, 'missing')];
+      const { failure } = await probeAt(
+        { type: 'plugin', plugin: 'own', timeout: '30s' },
+        { pluginHost: await createPluginHost(plugins, hidden) },
+      );
+      expect(failure?.detail).toBe('seen:');
     },
   );
 

@@ -99,5 +99,7 @@ needs('mariadbd')('MariaDB', async () => {
   const cipher = { query: "show status like 'Ssl_version'" };
   const isPlain = ['json($.rows[0].Value) == ""'];
   expect(await ask(`${url}?ssl-mode=DISABLED`, { mysql: cipher, assertions: isPlain })).toBe('up');
-  expect(await ask(url, { mysql: cipher, assertions: isPlain })).toMatch(/was another value, which is not quoted$/);
+  expect(await ask(url, { mysql: cipher, assertions: isPlain })).toMatch(
+    /was another value, which is not quoted$/,
+  );
 });

@@ -169,7 +169,15 @@ export const StatusPage = Strict({
     Type.Boolean({
       description:
         'Whether `/status` names it where there are several pages; true by default. ' +
-        'An unlisted page can still be opened.',
+        'An unlisted public page is at `/status/ID_LINKKEY/`.',
+    }),
+  ),
+  linkKey: Type.Optional(
+    Type.String({
+      pattern: '^[a-z0-9]{20,64}$',
+      patternErrorMessage: 'must be 20 to 64 lower-case letters and digits',
+      description:
+        "The secret part of an unlisted page's address, which the server chooses. Omit it to keep the stored one, or change it to end the old link.",
     }),
   ),
   domain: Type.Optional(
@@ -259,6 +267,8 @@ export const PageComponent = Strict({
   id: Slug,
   name: Type.String(),
   group: Type.String(),
+  /** The id that visitors see, if `id` was derived from the monitor's address. */
+  publicId: Type.Optional(Type.String()),
   /** False if no monitor covers it. */
   monitored: Type.Boolean(),
 });

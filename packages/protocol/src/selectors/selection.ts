@@ -34,6 +34,8 @@ export interface Claim {
 export type ConfinedSelector = Selector &
   OfClient & {
     readonly within?: Claim;
+    /** It matches the monitors of these teams and those of no team, but none of other teams. */
+    readonly forTeams?: readonly string[];
     /** The ids of monitors that it no longer covers. */
     readonly except?: readonly string[];
   };
@@ -84,6 +86,7 @@ export function isSelected(monitor: Selectable, selector: ConfinedSelector): boo
       selector.monitors?.some((one) => isNoticeName(one) && fits(id, one)) === true) &&
     isWithinClaim(monitor, selector.within) &&
     mayShow(selector, monitor) &&
+    (selector.forTeams === undefined || !areApart(monitor, { teams: selector.forTeams })) &&
     selector.except?.includes(id) !== true &&
     (selector.monitors?.some((one) => fits(id, one) || (fits(name, one) && mayBeName(one))) ??
       true) &&

@@ -7,7 +7,10 @@ test.each([
   ['redis://:hun@ter2@cache', 'redis://[secret]@cache'],
   ['app:hunter2@tcp(db:3306)/shop', 'app:[secret]@tcp(db:3306)/shop'],
   ['+ PGPASSWORD=hunter2 pg_dump shop', '+ PGPASSWORD=[secret] pg_dump shop'],
-  ['DB_PASS="hun ter2" AWS_SECRET_ACCESS_KEY=a/b', 'DB_PASS=[secret] AWS_SECRET_ACCESS_KEY=[secret]'],
+  [
+    'DB_PASS="hun ter2" AWS_SECRET_ACCESS_KEY=a/b',
+    'DB_PASS=[secret] AWS_SECRET_ACCESS_KEY=[secret]',
+  ],
   ['Server=db;Pwd=hunter2;Timeout=3', 'Server=db;Pwd=[secret];Timeout=3'],
   ['{"apiKey": "hun\\"ter2", "n": 1}', '{"apiKey": [secret], "n": 1}'],
   ['"{\\"token\\":\\"hunter2\\"}"', '"{\\"token\\":[secret]}"'],

@@ -1,4 +1,6 @@
 /** Starts the stack's own agents. */
+import { delimiter, dirname, isAbsolute } from 'node:path';
+import { serverAround } from '@trustmonitor/cli-base/data-folder/installed-server';
 import type { Settings } from '@trustmonitor/cli-base/settings';
 import type { Chores } from './chores/open.ts';
 import type { Member } from './members.ts';
@@ -44,6 +46,9 @@ export async function startAgents(
   const start = processGroup('agents', runtime);
   const common = {
     ...environmentWithout(NOT_FOR_AGENTS, settings.environment),
+    TM_PLUGINS_HIDE: listHiddenFromPlugins(runtime.paths.root, settings.environment).join(
+      delimiter,
+    ),
     TM_NATS_URL: natsUrl,
     TM_API_URL: apiUrl,
     TM_LOG_VKEY: logVkey,
@@ -67,6 +72,26 @@ export async function startAgents(
   }
   const names = members.map(({ agent }) => `agent-${agent}`);
   return [await start('agents', [agentScript(), 'several', JSON.stringify(own)], common, names)];
+}
+
+/** These agents run as the server's user, who can read all of its secrets. */
+export function listHiddenFromPlugins(
+  data: string,
+  environment: Settings['environment'],
+): string[] {
+  const server = serverAround(data);
+  const named = Object.entries(environment).flatMap(([name, path = '']) =>
+    /^TM_(?:\w*(?:KEY|SEED|SECRET|TOKEN|PASSPHRASE)\w*_FILE|PLUGINS_HIDE)$/.test(name) ? path : [],
+  );
+  const backups = environment['TM_BACKUP_TO'] ?? '';
+  return [
+    data,
+    ...(server === null
+      ? []
+      : [server.settings, dirname(server.rootKey), dirname(server.backupKey)]),
+    ...(isAbsolute(backups) ? [backups] : []),
+    ...named,
+  ];
 }
 
 /** Each agent listens on the port after that of the one before. Port 0 is any free one, and the agent reports an invalid address. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { assignPorts } from '../../src/stack/agents.ts';
+import { assignPorts, listHiddenFromPlugins } from '../../src/stack/agents.ts';
 
 test.each([
   ['127.0.0.1:9464', '127.0.0.1:9466'],
@@ -12,4 +12,17 @@ test.each([
       { [name]: first },
       { [name]: third },
     ]);
+});
+
+test('plugins see neither the data folder, nor keys and backups elsewhere', () => {
+  const environment = {
+    TM_SECRET_KEY_FILE: '/keys/secret',
+    TM_BACKUP_TO: '/backups',
+    TM_PLUGINS_FILE: '/plugins.yaml',
+  };
+  expect(listHiddenFromPlugins('/data', environment)).toEqual([
+    '/data',
+    '/backups',
+    '/keys/secret',
+  ]);
 });

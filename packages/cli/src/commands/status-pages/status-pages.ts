@@ -7,6 +7,7 @@ import {
   FormerMonitorList,
   PageComponentList,
   STATUS_PAGE_KIND,
+  pagePath,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '@trustmonitor/cli-base/api/client';
@@ -51,7 +52,7 @@ const COLUMNS: Column<StatusPage>[] = [
 
 function printAddress(page: StatusPage, { options, terminal }: Call): void {
   if (options.json === true) terminal.json(page);
-  else terminal.print(`${page.id} is at /status/${page.id}/ of the coordinator.`);
+  else terminal.print(`${page.id} is at ${pagePath(page)} of the coordinator.`);
 }
 
 async function printAdded(page: StatusPage, call: Call): Promise<void> {
@@ -66,7 +67,8 @@ async function printAdded(page: StatusPage, call: Call): Promise<void> {
   }
 }
 
-async function printRows({ id }: StatusPage, { api, options, terminal }: Call): Promise<void> {
+async function printRows(page: StatusPage, { api, options, terminal }: Call): Promise<void> {
+  const { id } = page;
   const { components } = await api.get(
     route('/v1/status-pages/{id}/components', { id }),
     PageComponentList,
@@ -91,7 +93,7 @@ async function printRows({ id }: StatusPage, { api, options, terminal }: Call): 
     { title: 'NAME', cell: ({ name }) => name },
     { title: 'SHOWN', cell: ({ shown }) => shown },
   ]);
-  terminal.say(`It is at /status/${id}/. For its title, access and other fields, add --fields.`);
+  terminal.say(`It is at ${pagePath(page)}. For its title, access and other fields, add --fields.`);
 }
 
 function addSubscribersCommand(context: Context): Command {

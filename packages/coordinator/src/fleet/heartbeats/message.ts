@@ -28,6 +28,10 @@ export function lastLinesOf(text: string): string | null {
     .replace(/\r\n?/g, '\n')
     .replace(/[^\P{C}\n\t]/gu, '')
     .trimEnd();
-  const last = withoutCredentials(plain).split('\n').slice(-MAX_LINES).join('\n').slice(-MAX_OUTPUT_CHARACTERS);
+  const last = withoutCredentials(plain)
+    .split('\n')
+    .slice(-MAX_LINES)
+    .join('\n')
+    .slice(-MAX_OUTPUT_CHARACTERS);
   return last.trim() === '' ? null : last;
 }

@@ -101,7 +101,7 @@ export async function updateAccountName(tx: Queryable, id: Uuid7, name: string):
 }
 
 export async function noteSignIn(tx: Queryable, id: Uuid7): Promise<void> {
-  await tx.query('update account set signed_in_at = $now where id = $1', [id]);
+  await tx.query('update account set signed_in_at = $now, refused_at = null where id = $1', [id]);
 }
 
 export async function markAccountRemoved(tx: Queryable, id: Uuid7): Promise<void> {

@@ -8,6 +8,7 @@ import { selectPageRules, selectStatusPage } from './tables/status-pages-table.t
 import type { PageView } from './view/view.ts';
 import type { StoredIncident } from '../../platform/store/incidents.ts';
 import { Tenures } from '../../platform/store/tenures/index.ts';
+import { offersEvidence } from './view/incidents.ts';
 
 interface About {
   readonly owner?: string;
@@ -17,7 +18,11 @@ interface About {
 
 export const aboutOnPage = ({ page, incidents, operator }: PageView): About => ({
   ...brandOf(operator, page),
-  names: Object.fromEntries(incidents.map(({ component: { id, name } }) => [id, name])),
+  names: Object.fromEntries(
+    incidents
+      .filter((one) => offersEvidence(page, one))
+      .map(({ component: { id, name } }) => [id, name]),
+  ),
 });
 
 /** For a shared link. Its page is the first public one that shows the monitor. Other pages may be a customer's. */

@@ -14,7 +14,7 @@ import type { StoredPage } from './tables/status-pages-table.ts';
 import { mediaTypeOf } from '../../platform/runtime/media-types.ts';
 import { awaitSlice } from '../../platform/runtime/yield.ts';
 import { orRemembered } from '../../platform/store/or-remembered.ts';
-import type { PageView } from './view/view.ts';
+import { listComponents, type PageView } from './view/view.ts';
 
 const TTL_MS = 10_000;
 /** For a database that has only just begun to hang. Later the loop knows, and no visitor waits. */
@@ -34,17 +34,27 @@ export interface RenderedFile {
   readonly policy: string | null;
 }
 
+interface RenderedPage {
+  readonly view: PageView;
+  readonly site: Site;
+  readonly files: PromiseCache<RenderedFile>;
+}
+
 interface Deps extends LoadDeps {
   readonly views: LastKnownViews;
   readonly loop: { readonly canWrite: boolean };
 }
 
+/** A badge also answers to its monitor's own id, under which it may be embedded. The page names it nowhere. */
+const withPublicId = (path: string, view: PageView): string =>
+  path.replace(
+    /(?<=^badges\/)[^/.]+/,
+    (id) => listComponents(view).find((one) => one.id === id)?.publicId ?? id,
+  );
+
 export class PageCache {
   readonly #deps: Deps;
-  readonly #pages = new PromiseCache<{ site: Site; files: PromiseCache<RenderedFile> }>(
-    MAX_PAGES,
-    TTL_MS,
-  );
+  readonly #pages = new PromiseCache<RenderedPage>(MAX_PAGES, TTL_MS);
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -59,19 +69,16 @@ export class PageCache {
   ): Promise<RenderedFile | null> {
     const { page, version } = stored;
     const { clock, settings, loop } = this.#deps;
-    const { site, files } = await this.#pages.get(
+    const { view, site, files } = await this.#pages.get(
       `${page.id} ${version} ${generation} ${loop.canWrite}`,
       clock(),
-      async () => ({
-        site: await buildSite(
-          await this.#view(stored),
-          addressOf(page, settings.publicUrl),
-          this.#deps,
-        ),
-        files: new PromiseCache(MAX_FILES),
-      }),
+      async () => {
+        const view = await this.#view(stored);
+        const site = await buildSite(view, addressOf(page, settings.publicUrl), this.#deps);
+        return { view, site, files: new PromiseCache(MAX_FILES) };
+      },
     );
-    const make = site.get(path);
+    const make = site.get(path) ?? site.get(withPublicId(path, view));
     if (make === undefined) return null;
     const file = await files.get(`${path} ${period ?? ''}`, 0, async () => {
       await awaitSlice();

@@ -36,8 +36,11 @@ export async function swapChannel(
   before: ChannelRow,
   after: StoredChannel,
 ): Promise<void> {
-  await db.query(
-    SWAPS[before.place],
-    [before.id, before.definition, before.sealedSecrets, after.definition, after.sealedSecrets],
-  );
+  await db.query(SWAPS[before.place], [
+    before.id,
+    before.definition,
+    before.sealedSecrets,
+    after.definition,
+    after.sealedSecrets,
+  ]);
 }

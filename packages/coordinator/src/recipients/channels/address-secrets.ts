@@ -28,7 +28,8 @@ export const ownerOf = ({ id }: { readonly id: string }): string => `channel/${i
 
 const readStoredWebhook = ({ type, url }: AnyChannel) =>
   (type === 'webhook' ? STORED_WEBHOOK.exec(String(url))?.groups : undefined) as
-    { readonly scheme: string; readonly shown: string } | undefined;
+    | { readonly scheme: string; readonly shown: string }
+    | undefined;
 
 /** Also for input, because release 0.11.0 exports the stored form. */
 export function withoutStoredForm<C extends AnyChannel>(channel: C): C {

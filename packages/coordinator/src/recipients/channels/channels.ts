@@ -21,7 +21,13 @@ import {
   type OpenedChannel,
 } from '@trustmonitor/protocol';
 import { checkTemplate } from '@trustmonitor/channels';
-import { ownerOf, sealAddresses, showAddresses, unsealAddresses, withoutStoredForm } from './address-secrets.ts';
+import {
+  ownerOf,
+  sealAddresses,
+  showAddresses,
+  unsealAddresses,
+  withoutStoredForm,
+} from './address-secrets.ts';
 import { checkWording } from '../../messages/wording/check.ts';
 import { auditedFields, type View } from '../../platform/resources/index.ts';
 import { type SecretBox, isSealedValue } from '../../platform/runtime/secret-box.ts';

@@ -60,14 +60,14 @@ export function listCalled(
   return isOffHoursAt(rotation, atMs) ? [] : (nextShiftOf(rotation, people, atMs)?.people ?? []);
 }
 
-/** The teams in which that person, or a member of that rotation, has a role. None for a channel. */
-export function listCalleeTeams(name: string, { people, rotations }: Staff): string[] {
+/** For that person, or for each member of that rotation, the teams in which they have a role. None for a channel. */
+export function listCalleeTeams(name: string, { people, rotations }: Staff): string[][] {
   const { kind, id } = parseRecipient(name);
   if (kind === 'channel') return [];
   const rotation = rotations.find(({ definition }) => definition.id === id);
   const named =
     kind === 'person' ? [findPerson(people, id)] : rotation && membersOf(rotation, people);
-  return (named ?? []).flatMap((one) => one?.token.teamRoles ?? []).map(({ team }) => team.id);
+  return (named ?? []).map((one) => (one?.token.teamRoles ?? []).map(({ team }) => team.id));
 }
 
 /** Viewers cannot acknowledge, so they are not woken. */
@@ -84,7 +84,7 @@ export function adminsAmong(people: readonly Person[]): Person[] {
 export function responderOf(person: Person | null): Contact[] {
   const reach = person && reachOf(person.token, 'incidents:read');
   const usable = person?.channels.filter(({ stored }) => stored !== null) ?? [];
-  if (reach === null || usable.length === 0) return [];
+  if (reach === null || usable.length === 0 || person?.isRefused === true) return [];
   const channels = usable.map(({ id, afterMs }) => ({ channel: id, afterMs }));
   const kept = person?.pagedFor === 'unrouted' && { keepsPages: true as const };
   return [{ channels, sees: reach.teams?.map(matchTeam) ?? null, ...kept }];

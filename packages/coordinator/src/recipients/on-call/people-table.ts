@@ -27,6 +27,8 @@ export interface PersonRow {
   readonly name: string;
   readonly email: string | null;
   readonly token: StoredToken;
+  /** By the identity provider, since their last sign-in. */
+  readonly isRefused?: boolean;
   readonly calendarVersion: number;
   /** The rotations whose present shift they were notified of; null unless they ask for that. */
   readonly announced: readonly string[] | null;
@@ -46,6 +48,7 @@ export async function selectPeople(db: Queryable): Promise<PersonRow[]> {
   const { rows } = await db.query<TokenRow & { person: Omit<PersonRow, 'token'> }>(
     `select ${TOKEN_COLUMNS},
             jsonb_build_object('id', a.id, 'name', a.name, 'email', a.email,
+              'isRefused', a.refused_at is not null,
               'calendarVersion', a.calendar_version, 'announced', a.announced_rotations,
               'pagedFor', coalesce(a.paged_for, case when ${MAY_STAND_IN} then 'unrouted' end),
               'chatUsers', (select coalesce(jsonb_agg(jsonb_build_object('link', u.id, 'service', u.service,

@@ -127,6 +127,7 @@ export function whyUnreachable(
   failing: readonly string[] = [],
 ): string | null {
   if (person === null) return 'has no account';
+  if (person.isRefused === true) return 'is refused by the identity provider';
   if (reachOf(person.token, 'incidents:read') === null) return 'may not see incidents';
   const usable = person.channels.filter(({ stored }) => stored !== null);
   if (usable.length === 0) return 'has no personal channel';

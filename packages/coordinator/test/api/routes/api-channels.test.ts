@@ -230,7 +230,10 @@ describe('a password in an address', () => {
     const id = `login-${type}`;
     const channel = { id, type, [field]: `${withLogin(LOGIN)}/${id}`, ...rest };
     const first = await put(channel);
-    expect(first.body).toHaveProperty(field, `${withLogin('***')}/${id}`);
+    expect(first.body).toHaveProperty(
+      field,
+      `${withLogin('***')}/${type === 'webhook' ? '***' : id}`,
+    );
     const rows = await network.sql.rows('select t::text from channel t where id = $1', [id]);
     expect(JSON.stringify([rows, await api.get('/v1/audit')])).not.toContain(PLANTED);
 
@@ -266,7 +269,7 @@ describe('a password in an address', () => {
     expect(same + changed).not.toContain(PLANTED);
   });
 
-  test('that an earlier release stored is hidden, still sent, and sealed by the next change', async () => {
+  test('that an earlier release stored is hidden, still sent, and sealed by the next write', async () => {
     const channel = { id: 'earlier', type: 'ntfy', url: `${withLogin(LOGIN)}/earlier`, topic: 'a' };
     await put({ ...channel, url: origin });
     await network.sql.rows(
@@ -284,10 +287,8 @@ describe('a password in an address', () => {
     expect(JSON.stringify(await reader.get('/v1/channels'))).not.toContain(PLANTED);
     expect((await sendTest('earlier')).headers.authorization).toBe(BASIC);
 
-    // A coordinator of that release may still run, and reads only this form.
-    for (const same of [channel, { ...shown }]) expect((await put(same)).body).toEqual(shown);
     expect(await isInClear()).toBe(true);
-    await put({ ...shown, timezone: 'Europe/Berlin' });
+    for (const same of [{ ...shown }, channel]) expect((await put(same)).body).toEqual(shown);
     expect(await isInClear()).toBe(false);
     expect((await sendTest('earlier')).headers.authorization).toBe(BASIC);
   });

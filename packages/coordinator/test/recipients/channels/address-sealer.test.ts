@@ -14,7 +14,11 @@ const secretBox = new SecretBox(Buffer.alloc(32, 7));
 const seal = () => sealStoredAddresses(database, secretBox);
 
 test('they are encrypted once, and the addresses stay the same', async () => {
-  const channel = { id: 'hook', type: 'webhook', url: 'https://ada:planted@hook.example/planted?token=planted' };
+  const channel = {
+    id: 'hook',
+    type: 'webhook',
+    url: 'https://ada:planted@hook.example/planted?token=planted',
+  };
   await database.query(`insert into channel (id, definition) values ('hook', $1)`, [channel]);
   const email = 'ada@example.com';
   const row = { name: email, hash: '0'.repeat(64), scopes: [], createdBy: 'a test' };
@@ -31,7 +35,11 @@ test('they are encrypted once, and the addresses stay the same', async () => {
   await seal();
   const sealed = await selectAllChannels(database);
   expect(JSON.stringify(sealed)).not.toContain('planted');
-  expect(sealed.map((one) => unsealChannel(one, secretBox))).toMatchObject([channel, channel, channel]);
+  expect(sealed.map((one) => unsealChannel(one, secretBox))).toMatchObject([
+    channel,
+    channel,
+    channel,
+  ]);
   await seal();
   expect(await selectAllChannels(database)).toEqual(sealed);
 });
@@ -62,7 +70,7 @@ test.each([
 test('an editor cannot send a kept path to another host', () => {
   const channel = { id: 'hook', type: 'webhook', url: 'https://h.example/planted' } as const;
   const stored = sealChannel(channel, null, secretBox);
-  expect(() => sealChannel({ ...channel, url: 'https://other.example/***' }, stored, secretBox)).toThrow(
-    'cannot be kept',
-  );
+  expect(() =>
+    sealChannel({ ...channel, url: 'https://other.example/***' }, stored, secretBox),
+  ).toThrow('cannot be kept');
 });

@@ -123,10 +123,9 @@ export const APPLICATION_SUBJECTS: readonly Subject[] = [
           port: { option: '--port', type: 'integer' },
         },
       };
-      const pluginHost = await createPluginHost(
-        readPlugins({ plugins: { web } }),
+      const pluginHost = await createPluginHost(readPlugins({ plugins: { web } }), [
         openServers().servers.folder,
-      );
+      ]);
       await rowsOfSite((_, port) => ({
         monitor: { type: 'plugin', plugin: 'web', arguments: { host: '127.0.0.1', port } },
         options: { pluginHost },

@@ -1,4 +1,4 @@
-/** The server's unit forbids namespaces, so its agent gets the browser from a service, as installed agents do. */
+/** The server's unit forbids network namespaces, so its agent gets the browser from a service, as installed agents do. */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

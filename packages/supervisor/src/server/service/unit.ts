@@ -28,7 +28,8 @@ ProtectKernelLogs=yes
 ProtectKernelModules=yes
 ProtectKernelTunables=yes
 RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
-RestrictNamespaces=yes
+# Its agent's plugins run in these, which hide the keys from them.
+RestrictNamespaces=user mnt pid
 RestrictRealtime=yes
 RestrictSUIDSGID=yes
 LockPersonality=yes

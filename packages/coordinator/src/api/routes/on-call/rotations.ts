@@ -27,7 +27,6 @@ import {
   type Filed,
 } from '../../../recipients/on-call/filed-channels.ts';
 import { amongAll, ResourceRoutes } from '../../http/resources/routes.ts';
-import type { FastifyRequest } from 'fastify';
 import { ROTATIONS } from '../../../recipients/on-call/resource.ts';
 import { afterCommit } from '../../../platform/store/held-commit.ts';
 

@@ -15,7 +15,9 @@ import {
   openPending,
   sealPending,
 } from '../../../manage/sign-in/oidc/pending.ts';
-import { OidcProvider } from '../../../manage/sign-in/oidc/provider.ts';
+import { OidcProvider, refusesOffline } from '../../../manage/sign-in/oidc/provider.ts';
+import { sealGrant } from '../../../manage/sign-in/oidc/grants.ts';
+import { upsertGrant } from '../../../manage/sign-in/oidc/grants-table.ts';
 import type { OidcSettings } from '../../../manage/sign-in/oidc/settings.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -58,7 +60,7 @@ export function oidcRoutes(app: Router, context: ApiContext): void {
   if (oidc === null || provider === null) return;
   const parts = { context, oidc, provider };
   app.get<{ Querystring: { next?: unknown } }>(BEGIN, PUBLIC_PAGE, (request, reply) =>
-    onConsole(reply, parts, () => begin(request, reply, parts)),
+    onConsole(reply, parts, () => begin(request, reply, parts, nextPath(request.query.next))),
   );
   app.get(CALLBACK, PUBLIC_PAGE, (request, reply) =>
     onConsole(reply, parts, () => finish(request, reply, parts)),
@@ -87,13 +89,14 @@ async function onConsole(
 }
 
 async function begin(
-  request: FastifyRequest<{ Querystring: { next?: unknown } }>,
+  request: FastifyRequest,
   reply: FastifyReply,
   { context, provider }: Deps,
+  next: string,
+  asksOffline = true,
 ): Promise<string> {
   const { secretBox, clock, settings } = context;
-  const { url, ...begun } = await provider.begin();
-  const next = nextPath(request.query.next);
+  const { url, ...begun } = await provider.begin(asksOffline);
   const expiresAt = clock() + PENDING_SECONDS * 1_000;
   const sealed = sealPending(secretBox, { ...begun, next, expiresAt });
   const isSecure = isOverHttps(request, settings.publicUrl);
@@ -101,11 +104,8 @@ async function begin(
   return url.href;
 }
 
-async function finish(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  { context, oidc, provider }: Deps,
-): Promise<string> {
+async function finish(request: FastifyRequest, reply: FastifyReply, deps: Deps): Promise<string> {
+  const { context, oidc, provider } = deps;
   const { secretBox, clock, settings } = context;
   const isSecure = isOverHttps(request, settings.publicUrl);
   const sealed = pendingOf(request, isSecure);
@@ -117,8 +117,13 @@ async function finish(
     });
   }
   const query = request.url.split('?')[1] ?? '';
+  if (refusesOffline(query, pending.state)) return begin(request, reply, deps, pending.next, false);
   const person = await provider.finish(query, pending);
   const begun = await signInPerson(context.database, person, oidc, visitorOf(request, context));
+  if (person.refreshToken !== undefined) {
+    const { id } = begun.token;
+    await upsertGrant(context.database, id, sealGrant(secretBox, oidc, id, person.refreshToken));
+  }
   setSession(reply, begun, context);
   return settings.publicUrl + pending.next;
 }

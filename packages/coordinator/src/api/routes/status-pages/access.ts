@@ -59,7 +59,7 @@ export async function admit(
   return false;
 }
 
-function mayRead(token: StoredToken | null, { claim }: StoredPage): boolean {
+export function mayRead(token: StoredToken | null, { claim }: StoredPage): boolean {
   const reach = token && reachOf(token, 'pages:read');
   return reach !== null && (!reach.isLimited || reach.has(claim));
 }
@@ -77,7 +77,7 @@ function knowsPassword(
   return isPassword(secretBox, stored, pair.slice(pair.indexOf(':') + 1));
 }
 
-async function tokenOf(
+export async function tokenOf(
   request: FastifyRequest,
   { database, settings, tokens }: ApiContext,
 ): Promise<StoredToken | null> {

@@ -5,6 +5,7 @@ import { declaredRoutes } from './declared.ts';
 import { definitionRoutes } from './definitions.ts';
 import { serveDomains } from './domains.ts';
 import { fileRoutes } from './files.ts';
+import { requireLinkKeys } from './link-keys.ts';
 import { previewRoutes } from './preview.ts';
 import { subscribeRoutes } from './subscribe.ts';
 import { subscriberRoutes } from './subscribers.ts';
@@ -23,6 +24,7 @@ export function statusPageRoutes(app: Router, context: ApiContext): void {
   // A separate Fastify scope, since the API accepts no HTML forms.
   void app.register((visited, _options, done) => {
     readForms(visited);
+    requireLinkKeys(visited, context);
     fileRoutes(visited, context);
     unlockRoutes(visited, context);
     subscribeRoutes(visited, context);

@@ -29,6 +29,7 @@ import { FORM_BODY } from '../../http/body/rules.ts';
 import { PUBLIC_PAGE } from '../../http/browser.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { askToConfirm } from '../../../publishing/status-pages/subscribers/ask-to-confirm.ts';
+import { publicIdOf } from '../../../publishing/status-pages/view/rows.ts';
 
 /** Validation rejects text that PostgreSQL cannot take. */
 const SecretPath = Strict({ id: Type.String(), secret: Type.String() });
@@ -97,9 +98,11 @@ function confirmRoutes(app: Router, { database, directory }: ApiContext): void {
   app.post('/status/:id/confirm/:secret', CHOICE, async (request, reply) => {
     const { page, choice } = await read(request.params);
     if (choice === null) return sendForm(reply.status(404), page, EXPIRED);
-    const chosen = [...new Set(formOf(request).getAll('component'))];
-    const offered = new Set(choice.components.map(({ id }) => id));
-    if (!chosen.every((one) => offered.has(one))) {
+    const ticked = new Set(formOf(request).getAll('component'));
+    const chosen = choice.components
+      .filter((one) => ticked.has(publicIdOf(one)))
+      .map(({ id }) => id);
+    if (chosen.length < ticked.size) {
       return sendForm(reply.status(400), page, confirmForm(choice, 'badComponents'));
     }
     await confirmSubscription(

@@ -1,5 +1,5 @@
 /** Parses and serves the forms of status pages. */
-import type { StatusPage } from '@trustmonitor/protocol';
+import { pagePath, type StatusPage } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { formDocument, type Form } from '../../../publishing/status-pages/render/forms.ts';
 import { hostnameOf } from '../../http/public-address.ts';
@@ -26,8 +26,8 @@ export const formOf = ({ body }: FastifyRequest): URLSearchParams =>
   body instanceof URLSearchParams ? body : new URLSearchParams();
 
 /** The path of the page, for redirects and cookies. */
-export const homeOf = (request: FastifyRequest, { id, domain }: StatusPage): string =>
-  hostnameOf(request) === domain ? '/' : `/status/${id}/`;
+export const homeOf = (request: FastifyRequest, page: StatusPage): string =>
+  hostnameOf(request) === page.domain ? '/' : pagePath(page);
 
 /** The same, for links in a document. */
 export const homeLinkOf = (request: FastifyRequest, page: StatusPage): string =>

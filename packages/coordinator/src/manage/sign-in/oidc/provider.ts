@@ -33,7 +33,26 @@ export interface Person {
   readonly issuer: string;
   readonly subject: string;
   readonly claims: Claims;
+  /** One that outlasts their session at the provider. */
+  readonly refreshToken?: string | undefined;
 }
+
+export type Refreshed =
+  | { readonly kind: 'renewed'; readonly refreshToken: string }
+  | { readonly kind: 'expired' | 'refused' };
+
+const OFFLINE = 'offline_access';
+/** Ends the state of a request to which that scope was added. */
+const OFFLINE_MARK = '.offline';
+/** Google has a parameter in place of the scope. Neither it nor Entra ID lists the scope in its answer. */
+const GOOGLE = 'accounts.google.com';
+const ENTRA = 'login.microsoftonline.com';
+/** Okta's "invalid or expired" and Google's "expired or revoked" are also said of a disabled person. */
+const EXPIRED = /(?<!or )expired(?! or)|multi-factor/i;
+
+/** Whether the provider has refused the added scope to this client, so that the sign-in can begin again without it. */
+export const refusesOffline = (query: string, state: string): boolean =>
+  state.endsWith(OFFLINE_MARK) && new URLSearchParams(query).get('error') === 'invalid_scope';
 
 interface Discovery {
   readonly library: Library;
@@ -70,14 +89,20 @@ export class OidcProvider {
   }
 
   /** Throws `oidc.unavailable`. */
-  async begin(): Promise<AuthorizationRequest> {
+  async begin(asksOffline = true): Promise<AuthorizationRequest> {
     const { library, configuration } = await this.#discover();
-    const state = library.randomState();
+    const { scope, issuer } = this.#settings;
+    const addsOffline =
+      asksOffline &&
+      !scope.split(' ').includes(OFFLINE) &&
+      configuration.serverMetadata().scopes_supported?.includes(OFFLINE) === true;
+    const state = library.randomState() + (addsOffline ? OFFLINE_MARK : '');
     const nonce = library.randomNonce();
     const verifier = library.randomPKCECodeVerifier();
     const url = library.buildAuthorizationUrl(configuration, {
       redirect_uri: this.#deps.redirectUri,
-      scope: this.#settings.scope,
+      scope: addsOffline ? `${scope} ${OFFLINE}` : scope,
+      ...(new URL(issuer).host === GOOGLE && { access_type: 'offline' }),
       state,
       nonce,
       code_challenge: await library.calculatePKCECodeChallenge(verifier),
@@ -101,12 +126,7 @@ export class OidcProvider {
           pkceCodeVerifier: begun.verifier,
           idTokenExpected: true,
         });
-      const tried = this.#clientAuth;
-      const tokens = await redeem().catch((error: unknown) => {
-        if (!this.#mayTryOther() || !isClientRefused(error, library)) throw error;
-        this.#clientAuth = CLIENT_AUTHS.find((way) => way !== tried) ?? tried;
-        return redeem();
-      });
+      const tokens = await this.#asClient(library, redeem);
       const claims = tokens.claims();
       if (claims === undefined) throw new TypeError('the answer has no ID token');
       // Many providers keep ID tokens short, and serve the other claims as UserInfo.
@@ -114,10 +134,45 @@ export class OidcProvider {
         configuration.serverMetadata().userinfo_endpoint === undefined
           ? {}
           : await library.fetchUserInfo(configuration, tokens.access_token, claims.sub);
-      return { issuer: claims.iss, subject: claims.sub, claims: mergeClaims(claims, extraClaims) };
+      const isOffline =
+        [GOOGLE, ENTRA].includes(new URL(this.#settings.issuer).host) ||
+        tokens.scope?.split(' ').includes(OFFLINE) !== false;
+      return {
+        issuer: claims.iss,
+        subject: claims.sub,
+        claims: mergeClaims(claims, extraClaims),
+        refreshToken: isOffline ? tokens.refresh_token : undefined,
+      };
     } catch (error) {
       throw this.#problemOf(error, library);
     }
+  }
+
+  /** Throws `oidc.unavailable` unless the provider has judged the token (RFC 6749 section 6). */
+  async refresh(refreshToken: string): Promise<Refreshed> {
+    const { library, configuration } = await this.#discover();
+    try {
+      const tokens = await this.#asClient(library, () =>
+        library.refreshTokenGrant(configuration, refreshToken),
+      );
+      return { kind: 'renewed', refreshToken: tokens.refresh_token ?? refreshToken };
+    } catch (error) {
+      if (error instanceof library.ResponseBodyError && error.error === 'invalid_grant')
+        return { kind: EXPIRED.test(error.error_description ?? '') ? 'expired' : 'refused' };
+      const { issuer, name } = this.#settings;
+      this.#deps.log.warn({ issuer, ...reasonOf(error) }, 'the identity provider does not answer');
+      // Without its cause, which may hold the provider's response.
+      throw unavailable(name, undefined);
+    }
+  }
+
+  #asClient<T>(library: Library, request: () => Promise<T>): Promise<T> {
+    const tried = this.#clientAuth;
+    return request().catch((error: unknown) => {
+      if (!this.#mayTryOther() || !isClientRefused(error, library)) throw error;
+      this.#clientAuth = CLIENT_AUTHS.find((way) => way !== tried) ?? tried;
+      return request();
+    });
   }
 
   /**

@@ -1,11 +1,11 @@
 /** The public URL of a page. */
-import type { StatusPage } from '@trustmonitor/protocol';
+import { pagePath, type StatusPage } from '@trustmonitor/protocol';
 
 /** Ends with a slash. */
 export function addressOf(
-  { id, domain }: Pick<StatusPage, 'id' | 'domain'>,
+  { domain, ...page }: Pick<StatusPage, 'id' | 'domain' | 'access' | 'listed' | 'linkKey'>,
   publicUrl: string,
 ): string {
   if (domain !== undefined) return `https://${domain}/`;
-  return `${publicUrl.replace(/\/$/, '')}/status/${id}/`;
+  return publicUrl.replace(/\/$/, '') + pagePath(page);
 }

@@ -1,5 +1,12 @@
 /** Creates, replaces and deletes a page. */
-import { NO_MONITOR, STATUS_PAGE_KIND, type StatusPage, type Claim } from '@trustmonitor/protocol';
+import { randomBytes } from 'node:crypto';
+import {
+  NO_MONITOR,
+  STATUS_PAGE_KIND,
+  isOpenByLink,
+  type StatusPage,
+  type Claim,
+} from '@trustmonitor/protocol';
 import { auditedFields, type View } from '../../../platform/resources/index.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { digestOfState } from '../../../platform/runtime/state-digest.ts';
@@ -19,6 +26,8 @@ import { invalidInput } from '../../../platform/runtime/input-errors.ts';
 import { requireEmailChannel } from '../../../platform/store/channels.ts';
 import { updateClaim } from '../../../platform/teams/index.ts';
 
+const LINK_KEY_BYTES = 12;
+
 type Held = Pick<StoredPage, 'page' | 'passwordDigest'>;
 
 /** Returns the page without its password. Throws `input.invalid`. */
@@ -29,7 +38,7 @@ export async function writePage(
   box: SecretBox,
   actor: Actor,
 ): Promise<StatusPage> {
-  const held = protect(written, stored, box);
+  const held = protect(withLinkKey(written, stored), stored, box);
   const { page, passwordDigest } = held;
   await requireFreeDomain(tx, page);
   await requireEmailChannel(tx, page.updates?.channel, '/updates/channel');
@@ -46,6 +55,13 @@ export async function writePage(
   const entry = { actor, action: 'status_page.written', subject: page.id };
   await insertAudit(tx, { ...entry, detail, before, after });
   return page;
+}
+
+/** A page that an earlier release has stored unlisted has none, and keeps the address that its readers know. */
+function withLinkKey(page: StatusPage, stored: Held | null): StatusPage {
+  const isKnown = stored !== null && (isOpenByLink(stored.page) || 'linkKey' in stored.page);
+  if (isKnown || !isOpenByLink(page)) return page;
+  return { linkKey: randomBytes(LINK_KEY_BYTES).toString('hex'), ...page };
 }
 
 const isSameAccess = ({ page, passwordDigest }: Held, stored: Held | null): boolean =>
@@ -74,7 +90,8 @@ export function protect(written: StatusPage, stored: Held | null, box: SecretBox
   const { password: _password, ...fields } = written;
   // Released command lines and coordinators need a selector in every group.
   const groups = fields.groups.map((group) => ({ ...group, select: group.select ?? NO_MONITOR }));
-  const page = { ...fields, groups };
+  const linkKey = fields.linkKey ?? stored?.page.linkKey;
+  const page = { ...fields, groups, ...(linkKey !== undefined && { linkKey }) };
   const passwordDigest = passwordDigestOf(written, stored, box);
   if (page.domain !== undefined && page.access === 'sign-in') {
     throw invalidInput(

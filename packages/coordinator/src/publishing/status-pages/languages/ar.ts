@@ -56,6 +56,7 @@ export const AR: Translation = {
     partialOutage: 'بعض الأنظمة متوقفة جزئيًا',
     update: 'تحديث',
     getUpdates: 'تلقي التحديثات',
+    unnamed: 'الخدمة {number}',
     lastKnown: 'يتعذّر تحديث هذه الصفحة حاليًا. وهي تعرض آخر حالة معروفة بتاريخ {time}.',
     asOf: 'آخر تحديث: {time}',
     monitoredBy: 'تتولى المراقبة {name}',

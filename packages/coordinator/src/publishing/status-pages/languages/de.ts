@@ -56,6 +56,7 @@ export const DE: Translation = {
     partialOutage: 'Einige Systeme sind teilweise ausgefallen',
     update: 'Update',
     getUpdates: 'Updates erhalten',
+    unnamed: 'Dienst {number}',
     lastKnown:
       'Diese Seite kann gerade nicht aktualisiert werden. Sie zeigt den letzten bekannten Stand: {time}.',
     asOf: 'Stand: {time}',

@@ -54,6 +54,7 @@ export const EN = {
     partialOutage: 'Some systems are partly down',
     update: 'Update',
     getUpdates: 'Get updates',
+    unnamed: 'Service {number}',
     lastKnown:
       'This page cannot be updated at the moment. It shows the last known status, as of {time}.',
     asOf: 'As of {time}',

@@ -56,6 +56,7 @@ export const ES: Translation = {
     partialOutage: 'Algunos sistemas están parcialmente caídos',
     update: 'Actualización',
     getUpdates: 'Recibir novedades',
+    unnamed: 'Servicio {number}',
     lastKnown:
       'Esta página no se puede actualizar en este momento. Muestra el último estado conocido: {time}.',
     asOf: 'Actualizado: {time}',

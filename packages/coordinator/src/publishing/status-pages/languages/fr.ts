@@ -56,6 +56,7 @@ export const FR: Translation = {
     partialOutage: 'Certains systèmes sont partiellement en panne',
     update: 'Mise à jour',
     getUpdates: 'S’abonner',
+    unnamed: 'Service {number}',
     lastKnown:
       'Cette page ne peut pas être mise à jour pour le moment. Elle affiche le dernier état connu ({time}).',
     asOf: 'Mis à jour : {time}',

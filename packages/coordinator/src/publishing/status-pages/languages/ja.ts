@@ -56,6 +56,7 @@ export const JA: Translation = {
     partialOutage: '一部のシステムが部分的に停止しています',
     update: '更新',
     getUpdates: '更新を受け取る',
+    unnamed: 'サービス{number}',
     lastKnown:
       '現在このページを更新できません。{time} 時点で最後に確認された状態を表示しています。',
     asOf: '{time} 時点',

@@ -56,6 +56,7 @@ export const PT: Translation = {
     partialOutage: 'Alguns sistemas estão parcialmente indisponíveis',
     update: 'Atualização',
     getUpdates: 'Receber atualizações',
+    unnamed: 'Serviço {number}',
     lastKnown:
       'Não é possível atualizar esta página no momento. Ela mostra o último estado conhecido: {time}.',
     asOf: 'Atualizado: {time}',

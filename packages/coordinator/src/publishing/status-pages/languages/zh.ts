@@ -56,6 +56,7 @@ export const ZH: Translation = {
     partialOutage: '某些系统部分中断',
     update: '更新',
     getUpdates: '订阅更新',
+    unnamed: '服务 {number}',
     lastKnown: '此页面暂时无法更新。当前显示的是截至 {time} 的最后已知状态。',
     asOf: '截至 {time}',
     monitoredBy: '由 {name} 监控',

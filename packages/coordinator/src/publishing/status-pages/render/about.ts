@@ -3,6 +3,7 @@ import { markup, type Markup } from '../../../platform/runtime/markup.ts';
 import { listComponents, type PageView } from '../view/view.ts';
 import { fillMarkup } from '../view/words.ts';
 import { describeMethod, document } from './document.ts';
+import { publicIdOf } from '../view/rows.ts';
 
 export function aboutPage(view: PageView, base: string): string {
   const { words, page } = view;
@@ -35,6 +36,8 @@ function listBadges(view: PageView): (readonly [alt: string, path: string])[] {
   const { title, responseTimes } = view.page;
   const first = listComponents(view).find(({ isMonitored }) => isMonitored);
   const files = ['.svg', '/uptime.svg', ...(responseTimes === true ? ['/response-time.svg'] : [])];
-  const own = first ? files.map((file) => [first.name, `badges/${first.id}${file}`] as const) : [];
+  const own = first
+    ? files.map((file) => [first.name, `badges/${publicIdOf(first)}${file}`] as const)
+    : [];
   return [[title, 'badge.svg'], ...own];
 }

@@ -15,6 +15,7 @@ import { kindsOf } from '../definitions/subscriber-kinds.ts';
 import { findScheme } from '../definitions/scheme.ts';
 import { fillMarkup } from '../view/words.ts';
 import type { SubscriberKind } from '../tables/subscribers-table.ts';
+import { publicIdOf } from '../view/rows.ts';
 
 type FormWords = Words['form'];
 export type Fault = keyof FormWords;
@@ -104,8 +105,8 @@ export const confirmForm =
   ({ components, chosen, isActive }: Choice, fault: Fault | null = null): Form =>
   (words) => {
     const boxes = components.map(
-      ({ id, name, group }) =>
-        markup`<label><input type="checkbox" name="component" value="${id}"${chosen?.includes(id) === true ? markup` checked` : ''}> ${said(name)} <small>${said(group)}</small></label>`,
+      ({ name, group, ...ids }) =>
+        markup`<label><input type="checkbox" name="component" value="${publicIdOf(ids)}"${chosen?.includes(ids.id) === true ? markup` checked` : ''}> ${said(name)} <small>${said(group)}</small></label>`,
     );
     const choice = markup`<fieldset><legend>${words.components}</legend><small>${words.componentsHint}</small>${boxes}</fieldset>`;
     return {

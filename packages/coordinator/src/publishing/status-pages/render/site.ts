@@ -36,6 +36,7 @@ import { withPeriod } from '../view/page-view.ts';
 import type { State } from '../view/state.ts';
 import { listComponents, type IncidentView, type PageView } from '../view/view.ts';
 import { formatHours } from '../view/words.ts';
+import { publicIdOf } from '../view/rows.ts';
 
 /** The render function of each file, by relative path. Files are rendered on demand. */
 export type Site = ReadonlyMap<string, Render>;
@@ -140,12 +141,14 @@ function listBadges(view: PageView, measure: Measure, parts: SiteParts): Map<str
   const ofState = (label: string, state: State) => () =>
     stateBadge(label, isLastKnown ? 'unknown' : state, words);
   const badges = new Map<string, MakeBadge>([['badge', ofState(page.title, view.state)]]);
-  for (const { id, name, state, isMonitored, responseTimes } of listComponents(view)) {
-    badges.set(`badges/${id}`, ofState(name, state));
+  for (const component of listComponents(view)) {
+    const { id, name, state, isMonitored, responseTimes } = component;
+    const path = `badges/${publicIdOf(component)}`;
+    badges.set(path, ofState(name, state));
     if (!isMonitored) continue;
     const read = async (period: BadgePeriod) =>
       isLastKnown ? undefined : (await measure(period)).get(id);
-    badges.set(`badges/${id}/uptime`, async (period = view.period) =>
+    badges.set(`${path}/uptime`, async (period = view.period) =>
       uptimeBadge(await read(period), period, words),
     );
     if (page.responseTimes !== true) continue;
@@ -153,7 +156,7 @@ function listBadges(view: PageView, measure: Measure, parts: SiteParts): Map<str
       period === undefined
         ? (responseTimes?.medianUs ?? null)
         : medians.get(`${id} ${period}`, 0, () => parts.medianUs(id, period));
-    badges.set(`badges/${id}/response-time`, async (period) => {
+    badges.set(`${path}/response-time`, async (period) => {
       const basis =
         period === undefined
           ? formatHours(HOURS, words)

@@ -8,7 +8,7 @@ import { changedAt, isDeclared, statusOf, storiesOf, type Story } from '../view/
 import { summaryOf, type State } from '../view/state.ts';
 import type { ComponentView, MaintenanceView, Named, PageView } from '../view/view.ts';
 import { fill, headlineOf } from '../view/words.ts';
-import { findDetails } from '../view/rows.ts';
+import { findDetails, publicIdOf } from '../view/rows.ts';
 
 const COMPONENT_STATUS = {
   operational: 'operational',
@@ -92,20 +92,20 @@ export function pageOf({ page, atMs, isLastKnown }: PageView, base: string): obj
   };
 }
 
-type Shown = Pick<ComponentView, 'id' | 'name' | 'state' | 'createdAtMs'>;
+type Shown = Pick<ComponentView, 'id' | 'publicId' | 'name' | 'state' | 'createdAtMs'>;
 
 /** A group is a component with members. Typed clients reject a component that lacks a field. */
 function componentsOf(view: PageView) {
   let position = 0;
-  const componentOf = ({ id, name, state, createdAtMs }: Shown, groupId: string | null) => ({
-    id,
+  const componentOf = ({ name, state, createdAtMs, ...ids }: Shown, groupId: string | null) => ({
+    id: publicIdOf(ids),
     name,
     status: COMPONENT_STATUS[state],
     ...markUnknown(state),
     created_at: formatTimestamp(createdAtMs),
     updated_at: formatTimestamp(view.atMs),
     position: (position += 1),
-    description: findDetails(view.page, id).description ?? null,
+    description: findDetails(view.page, ids.id).description ?? null,
     showcase: false,
     start_date: formatTimestamp(createdAtMs).slice(0, 10),
     group_id: groupId,
@@ -120,7 +120,7 @@ function componentsOf(view: PageView) {
     const createdAtMs = Math.min(view.atMs, ...components.map((one) => one.createdAtMs));
     const group = {
       ...componentOf({ id, name, state, createdAtMs }, null),
-      components: components.map((component) => component.id),
+      components: components.map(publicIdOf),
     };
     return [group, ...components.map((component) => componentOf(component, id))];
   });
@@ -137,7 +137,9 @@ function membersOf(view: PageView, affected: readonly Named[]): Member[] {
     members.get(view) ??
     new Map(componentsOf(view).flatMap((one) => (one.group ? [] : [[one.id, one]])));
   members.set(view, all);
-  return affected.flatMap(({ id }) => all.get(id) ?? []).sort((a, b) => a.position - b.position);
+  return affected
+    .flatMap((one) => all.get(publicIdOf(one)) ?? [])
+    .sort((a, b) => a.position - b.position);
 }
 
 function incidentOf(story: Story, view: PageView, base: string): object {

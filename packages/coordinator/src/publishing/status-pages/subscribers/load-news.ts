@@ -47,7 +47,7 @@ export async function loadNews(
   const shown = view.groups
     .flatMap(({ components }) => components)
     .filter((one) => one.isMonitored);
-  const names = new Map(shown.map(({ id, name }) => [id, name]));
+  const names = new Map(shown.map((one) => [one.id, one]));
   const rows = await selectOccurrencesAround(db, ids, {
     fromMs: since.getTime(),
     toMs: nowMs + NOTICE_MS,

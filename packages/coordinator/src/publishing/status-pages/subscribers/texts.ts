@@ -30,6 +30,7 @@ import type { Occurrence, Stage } from './maintenance-news.ts';
 import { findEnd, type PageUpdate } from './news.ts';
 import { describeSubscription } from './subscription.ts';
 import type { Subscriber } from '../tables/subscribers-table.ts';
+import { publicIdOf, type Named } from '../view/rows.ts';
 
 const MAX_NAMES = 20;
 
@@ -38,6 +39,8 @@ interface Part {
   readonly news: News;
   readonly event: object;
 }
+
+const showComponent = (one: Named) => ({ id: publicIdOf(one), name: one.name });
 
 /** People get one message for all the news, and a webhook gets one for each. */
 export function newsMessages(
@@ -162,7 +165,8 @@ function incidentPart(
   url: string,
   words: Words,
 ): Part {
-  const { id, title, impact, components, source } = story;
+  const { id, title, impact, source } = story;
+  const components = story.components.map(showComponent);
   const link = `${url}incidents/${id}.html`;
   const declared = isDeclared(source);
   // An end that is not due yet gets a message of its own.
@@ -224,7 +228,7 @@ function maintenancePart(occurrence: Occurrence, stage: Stage, url: string, word
         reason,
         status: stage,
         ...times,
-        components,
+        components: components.map(showComponent),
         ...(replaces && { replaces }),
       },
     },

@@ -2,8 +2,9 @@
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
+import { withStandIns, type StandIns } from './stand-ins-table.ts';
 
-export interface PublishedMonitor {
+export interface PublishedMonitor extends StandIns {
   readonly id: string;
   /** As visitors read it. */
   readonly name: string;
@@ -26,7 +27,7 @@ export async function selectPublished(
        from published_monitor where page = $1 and ($2::text[] is null or monitor = any($2)) order by monitor`,
     [page, among],
   );
-  return rows;
+  return withStandIns(db, rows);
 }
 
 /** Does nothing if the page has been deleted. */

@@ -17,6 +17,7 @@ import { withClient } from '../../../platform/store/clients-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { SHOWN_VERDICT } from '../../../platform/store/monitors.ts';
 import { groupKey, withMembers } from './groups-table.ts';
+import { withStandIns, type StandIns } from './stand-ins-table.ts';
 import { TIMESTAMP, publicNotesWhere } from './updates-table.ts';
 import { SELECTABLE } from '../../../platform/store/selectable-table.ts';
 import { selectClaimed } from '../../../platform/teams/index.ts';
@@ -184,7 +185,7 @@ export async function deleteStatusPage(tx: Queryable, id: string): Promise<void>
 }
 
 /** The public part of a monitor, without any field of its check. */
-export interface PublicMonitor {
+export interface PublicMonitor extends StandIns {
   readonly id: string;
   readonly name: string;
   readonly group: string | null;
@@ -228,7 +229,10 @@ export async function selectPublicMonitors(
     [page.id, among],
   );
   const [owned] = await selectClaimed(db, 'status_page', page.id);
-  return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim) && mayShow(page, monitor));
+  return withStandIns(
+    db,
+    rows.filter((monitor) => isWithinClaim(monitor, owned?.claim) && mayShow(page, monitor)),
+  );
 }
 
 /** The monitors in the groups of open incidents, measured or declared. */

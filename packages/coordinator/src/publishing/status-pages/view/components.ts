@@ -7,9 +7,8 @@ import { componentsOf } from './rows.ts';
 export async function readComponents(db: Queryable, page: StatusPage): Promise<PageComponent[]> {
   const groups = componentsOf(page, await selectPublicMonitors(db, page));
   return groups.flatMap((components, i) =>
-    components.map(({ id, name, monitor }) => ({
-      id,
-      name,
+    components.map(({ monitor, ...named }) => ({
+      ...named,
       group: page.groups[i]?.name ?? '',
       monitored: monitor !== null,
     })),

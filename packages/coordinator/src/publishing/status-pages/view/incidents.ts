@@ -7,6 +7,7 @@ import type { PublicIncident } from '../tables/status-pages-table.ts';
 import type { PageParts } from './parts.ts';
 import { isPublicAt } from './public-past.ts';
 import { namePlaces, narrowIncident } from './regions.ts';
+import { pickNamed, type Named } from './rows.ts';
 import { named, type DeclaredView, type IncidentView } from './view.ts';
 
 export function viewIncidents(
@@ -20,7 +21,7 @@ export function viewIncidents(
     if (past === undefined || !isPublicAt(past, one.openedAt.getTime())) return [];
     const notes = (one.isPlanned ? undefined : parts.updates?.get(groupOf(one))) ?? one.notes;
     const partial = monitor?.verdict === 'partial' ? monitor : undefined;
-    const view = incidentView(narrowIncident({ ...one, notes }, partial), past.name, page);
+    const view = incidentView(narrowIncident({ ...one, notes }, partial), past, page);
     return page.evidence === true && !past.hasEvidence
       ? { ...view, isEvidenceWithheld: true }
       : view;
@@ -28,18 +29,18 @@ export function viewIncidents(
 }
 
 function incidentView(
-  { monitor, openedAt, resolvedAt, affected, ...incident }: PublicIncident & Outage,
-  name: string,
+  { monitor: _monitor, openedAt, resolvedAt, affected, ...incident }: PublicIncident & Outage,
+  component: Named,
   page: StatusPage,
 ): IncidentView {
   const times = { openedAtMs: openedAt.getTime(), resolvedAtMs: resolvedAt?.getTime() ?? null };
   const places = incident.kind === 'partial' ? namePlaces(page, affected) : [];
-  return { ...incident, ...times, places, component: { id: monitor, name } };
+  return { ...incident, ...times, places, component: pickNamed(component) };
 }
 
 export function declaredView(
   { components, incidents, groups = [], ...declared }: PublicDeclared,
-  names: ReadonlyMap<string, string>,
+  names: ReadonlyMap<string, Named>,
   shown: readonly IncidentView[],
 ): DeclaredView {
   const measured = shown.filter(

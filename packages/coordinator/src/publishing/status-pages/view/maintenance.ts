@@ -4,7 +4,7 @@ import type { PublishedMonitor } from '../tables/published-table.ts';
 import type { PublicMonitor } from '../tables/status-pages-table.ts';
 import type { PublicWindow } from './parts.ts';
 import { isPublicAt } from './public-past.ts';
-import { publicName, type Named } from './rows.ts';
+import { pickNamed, publicName, type Named } from './rows.ts';
 import type { MaintenanceView } from './view.ts';
 
 /** Maintenance that begins later is not announced yet. */
@@ -37,11 +37,7 @@ export function pastMaintenance(
     const shown = window.monitors
       .flatMap((id) => pasts.get(id) ?? [])
       .filter((past) => isPublicAt(past, window.fromMs));
-    return maintenanceView(
-      window,
-      'completed',
-      shown.map(({ id, name }) => ({ id, name })),
-    );
+    return maintenanceView(window, 'completed', shown.map(pickNamed));
   });
 }
 

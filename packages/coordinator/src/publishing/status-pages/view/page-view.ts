@@ -25,11 +25,11 @@ import { named, type ComponentView, type IncidentView, type PageView } from './v
 export function pageView(page: StatusPage, parts: PageParts, nowMs: number): PageView {
   const rows = componentsOf(page, parts.monitors);
   const shown = selectedFor(page, parts.monitors).flat();
-  const names = new Map(shown.map((monitor) => [monitor.id, publicName(page, monitor).name]));
+  const names = new Map(shown.map((monitor) => [monitor.id, publicName(page, monitor)]));
   const pasts = parts.pasts ?? findPublicPasts(page, parts.monitors);
   const incidents = viewIncidents(page, parts, pasts);
   const others = [...incidents.map(({ component }) => component), ...rows.flat()];
-  const allNames = new Map([...names, ...others.map(({ id, name }) => [id, name] as const)]);
+  const allNames = new Map([...names, ...others.map((one) => [one.id, one] as const)]);
   const declared = (parts.declared ?? []).map((one) => declaredView(one, allNames, incidents));
   const recovered = new Set(declared.filter(hasRecovered).map(({ id }) => id));
   const open = (parts.declared ?? []).filter(
@@ -49,9 +49,9 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
     period,
     page.timezone,
   );
-  const componentView = ({ id, name, monitor }: Component): ComponentView => ({
+  const componentView = ({ id, monitor, ...rest }: Component): ComponentView => ({
     id,
-    name,
+    ...rest,
     isMonitored: monitor !== null,
     isComposite: Boolean(monitor?.rule),
     createdAtMs: parts.starts?.get(id) ?? monitor?.createdAt.getTime() ?? nowMs,

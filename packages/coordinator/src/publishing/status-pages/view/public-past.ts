@@ -25,7 +25,14 @@ export function findPublicPasts(
 ): Map<string, PublishedMonitor> {
   const { access = 'public', evidence: hasEvidence = false } = page;
   const known = new Map(published.map((one) => [one.id, one]));
-  const pasts = new Map([...known].filter(([, one]) => audienceOf(one) >= audienceOf(page)));
+  const pasts = new Map(
+    published
+      .filter((one) => audienceOf(one) >= audienceOf(page))
+      .map((one) => [
+        one.id,
+        one.number === undefined ? one : { ...one, ...publicName(page, one) },
+      ]),
+  );
   const [selected, replaced] = [
     new Set(selectedFor(page, monitors).flat()),
     findReplaced(page, monitors),

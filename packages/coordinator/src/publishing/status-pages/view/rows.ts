@@ -6,9 +6,12 @@ import {
   orderInGroup,
   type StatusPage,
 } from '@trustmonitor/protocol';
+import { wordsOf } from '../languages/index.ts';
+import type { StandIns } from '../tables/stand-ins-table.ts';
 import type { PublicMonitor } from '../tables/status-pages-table.ts';
+import { fill } from './words.ts';
 
-export interface Named {
+export interface Named extends Pick<StandIns, 'publicId'> {
   readonly id: string;
   readonly name: string;
 }
@@ -54,10 +57,22 @@ export function componentsOf(page: StatusPage, monitors: readonly PublicMonitor[
   ]);
 }
 
-export const publicName = ({ names = {} }: StatusPage, { id, name }: Named): Named => ({
+export function publicName(page: StatusPage, monitor: Named & StandIns): Named {
+  const { id, name, number } = monitor;
+  const { names = {} } = page;
+  const own = number === undefined ? name : fill(wordsOf(page).page.unnamed, { number });
+  return { ...pickNamed(monitor), name: (Object.hasOwn(names, id) ? names[id] : undefined) ?? own };
+}
+
+export const pickNamed = ({ id, name, publicId }: Named): Named => ({
   id,
-  name: (Object.hasOwn(names, id) ? names[id] : undefined) ?? name,
+  name,
+  ...(publicId !== undefined && { publicId }),
 });
+
+/** The only id of a component that may leave the server. */
+export const publicIdOf = ({ id, publicId }: Pick<Named, 'id' | 'publicId'>): string =>
+  publicId ?? id;
 
 export const findDetails = ({ details = {} }: StatusPage, id: string) =>
   (Object.hasOwn(details, id) ? details[id] : undefined) ?? {};

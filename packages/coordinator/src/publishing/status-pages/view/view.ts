@@ -12,7 +12,7 @@ import type { PublicIncident } from '../tables/status-pages-table.ts';
 import type { Checks } from './checks.ts';
 import type { MeasuredDays } from './day-view.ts';
 import type { RegionsView } from './regions.ts';
-import type { Named } from './rows.ts';
+import { pickNamed, type Named } from './rows.ts';
 import type { State } from './state.ts';
 
 export type { Named };
@@ -103,8 +103,5 @@ export const listComponents = ({ groups }: PageView): ComponentView[] =>
   groups.flatMap(({ components }) => components);
 
 /** Omits what the page does not show. */
-export const named = (ids: readonly string[], names: ReadonlyMap<string, string>): Named[] =>
-  ids.flatMap((id) => {
-    const name = names.get(id);
-    return name === undefined ? [] : [{ id, name }];
-  });
+export const named = (ids: readonly string[], shown: ReadonlyMap<string, Named>): Named[] =>
+  ids.flatMap((id) => shown.get(id) ?? []).map(pickNamed);
