@@ -2,7 +2,7 @@
  * Unpacks packages of Debian or Ubuntu into a folder, without installing them or needing root. apt verifies them with
  * the machine's trusted keys.
  */
-import { mkdir, readdir } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { lastLines, onPath, runCommand, type CommandResult } from './run-command.ts';
 import type { SearchContext } from './running-server.ts';
@@ -14,7 +14,12 @@ export interface Wanted {
   readonly name: string;
   /** The packages to unpack; by default the one of that name. */
   readonly select?: (aptGet: AptGet) => Promise<readonly string[]>;
+  /** The machine's own lists are not tried first: they may predate an update. */
+  readonly needsCurrentLists?: boolean;
 }
+
+/** In an unpacked folder: the file names of its packages, which include their versions. */
+const CONTENTS = 'packages.txt';
 
 const PATIENCE = ['-o', 'Acquire::http::Timeout=30', '-o', 'Acquire::Retries=1'];
 
@@ -28,20 +33,15 @@ export async function unpackPackages(
   folder: string,
   context: SearchContext,
 ): Promise<string | { readonly reason: string }> {
-  // No limit: apt gives up by itself on a mirror that is silent.
-  const options = { cwd: folder, env: { ...context.env, LC_ALL: 'C' }, timeoutMs: 0 };
-  const aptWith =
-    (state: readonly string[]): AptGet =>
-    (args) =>
-      runCommand('apt-get', [...state, ...args, ...PATIENCE], options);
-  let failure = await download(wanted, aptWith([]), context);
+  const options = optionsIn(folder, context);
+  let failure =
+    wanted.needsCurrentLists === true
+      ? 'not tried'
+      : await download(wanted, aptWith([], folder, context), context);
   if (failure !== undefined) {
     // Container images have no package lists, and stale lists refer to removed packages.
     context.log('fetching current package lists into a private folder (apt-get update)');
-    const aptGet = aptWith(await privateState(folder));
-    // Ignore the result: one broken third-party list must not fail the download.
-    await aptGet(['update']);
-    failure = await download(wanted, aptGet, context);
+    failure = await download(wanted, await fetchLists(folder, context), context);
   }
   if (failure !== undefined) return { reason: failure };
 
@@ -56,29 +56,70 @@ export async function unpackPackages(
     );
     if (!ok) return { reason: `dpkg -x failed: ${lastLines(stderr)}` };
   }
+  await writeFile(join(unpacked, CONTENTS), archives.toSorted().join('\n'));
   return unpacked;
 }
 
-/** Returns why it failed, or `undefined`. */
-async function download(
-  { name, select }: Wanted,
-  aptGet: AptGet,
-  { log, cacheDir }: SearchContext,
-): Promise<string | undefined> {
+/** Whether the mirror offers other packages than those in `unpacked`. Keeps its lists in the empty `folder`. */
+export async function hasUpdate(
+  wanted: Wanted,
+  unpacked: string,
+  folder: string,
+  context: SearchContext,
+): Promise<boolean> {
+  const offer = await findOffer(wanted, await fetchLists(folder, context));
+  if (typeof offer === 'string') throw new Error(offer);
+  const contents = await readFile(join(unpacked, CONTENTS), 'utf8').catch(() => '');
+  return offer.files.toSorted().join('\n') !== contents;
+}
+
+/** Without a time limit: apt gives up by itself on a mirror that is silent. */
+const optionsIn = (folder: string, { env }: SearchContext) => ({
+  cwd: folder,
+  env: { ...env, LC_ALL: 'C' },
+  timeoutMs: 0,
+});
+
+const aptWith =
+  (state: readonly string[], folder: string, context: SearchContext): AptGet =>
+  (args) =>
+    runCommand('apt-get', [...state, ...args, ...PATIENCE], optionsIn(folder, context));
+
+async function fetchLists(folder: string, context: SearchContext): Promise<AptGet> {
+  const aptGet = aptWith(await privateState(folder), folder, context);
+  // Ignore the result: one broken third-party list must not fail the download.
+  await aptGet(['update']);
+  return aptGet;
+}
+
+/** Returns why there is none as a string. */
+async function findOffer({ name, select }: Wanted, aptGet: AptGet) {
   const packages = (await select?.(aptGet)) ?? [name];
   if (packages.length === 0) return `apt-get knows no suitable package ${name}`;
   const offer = await aptGet(['download', '--print-uris', ...packages]);
   // A line for each: 'uri' file-name bytes hash.
-  const sizes = offer.stdout.match(/(?<=^'[^']+' \S+ )\d+/gm);
-  if (!offer.ok || sizes === null) {
+  const lines = [...offer.stdout.matchAll(/^'[^']+' (\S+) (\d+)/gm)];
+  if (!offer.ok || lines.length === 0) {
     return `apt-get knows no package ${name}: ${lastLines(offer.stderr, 1)}`;
   }
-  const megabytes = (sizes.reduce((sum, bytes) => sum + Number(bytes), 0) / 1e6).toFixed(1);
+  const bytes = lines.reduce((sum, line) => sum + Number(line[2]), 0);
+  return { packages, bytes, files: lines.map(([, file = '']) => file) };
+}
+
+/** Returns why it failed, or `undefined`. */
+async function download(
+  wanted: Wanted,
+  aptGet: AptGet,
+  { log, cacheDir }: SearchContext,
+): Promise<string | undefined> {
+  const offer = await findOffer(wanted, aptGet);
+  if (typeof offer === 'string') return offer;
+  const megabytes = (offer.bytes / 1e6).toFixed(1);
   log(
-    `fetching the ${name} package from your distribution's mirror (${megabytes} MB), ` +
+    `fetching the ${wanted.name} package from your distribution's mirror (${megabytes} MB), ` +
       `unpacking it into ${cacheDir}`,
   );
-  const result = await aptGet(['download', ...packages]);
+  const result = await aptGet(['download', ...offer.packages]);
   return result.ok ? undefined : `apt-get download failed: ${lastLines(result.stderr)}`;
 }
 

@@ -2,6 +2,7 @@ export type { Log, RunningServer, ServerExit } from './running-server.ts';
 export { spawnDaemon } from './daemon.ts';
 export { LogFile } from './log-file.ts';
 export { findExposedNatsServer, findNatsServer, type NatsBinary } from './nats/find.ts';
+export { updateNatsServer } from './nats/update.ts';
 export { PINNED_NATS_SERVER } from './nats/releases.ts';
 export { isSupportedNats } from '@trustmonitor/protocol';
 export type { SearchContext } from './nats/source.ts';
@@ -14,6 +15,7 @@ export {
 } from './nats/config.ts';
 export { startNatsServer, type RunningNats, type StartNatsOptions } from './nats/start.ts';
 export { linkLibraries } from './postgres/binaries.ts';
+export { updatePostgres } from './postgres/from-debian.ts';
 export {
   hasPostgresData,
   localPostgresUrl,

@@ -29,6 +29,7 @@ import { fromPath } from '../../src/nats/from-machine.ts';
 import { fetchRelease } from '../../src/nats/from-release.ts';
 import { releaseFor } from '../../src/nats/releases.ts';
 import { isNewEnough } from '../../src/nats/version.ts';
+import { updateNatsServer } from '../../src/nats/update.ts';
 import { runCommand } from '../../src/run-command.ts';
 import { CACHE_DIR, lineLog, scratchFolder } from '../scratch.ts';
 
@@ -96,6 +97,27 @@ test('an exposed broker is the pinned release, or else whatever there is', async
     get: () => Promise.resolve({ found: false, reason: '' } as const),
   };
   expect(await findExposedNatsServer(search, away)).toMatchObject({ version: '2.9.10' });
+});
+
+test('a cached fallback without security fixes is replaced by a newer one, and no other program is', async () => {
+  const offer = async (version: string) => {
+    const path = join(await pathWith(version), 'nats-server');
+    return [
+      { name: 'mirror', get: () => Promise.resolve({ found: true, path, version } as const) },
+    ];
+  };
+  const cacheDir = await pathWith('2.9.11');
+  const search = { env: {}, cacheDir, log: () => {} };
+  const update = async (program: string, version: string) => {
+    await updateNatsServer(program, search, await offer(version));
+    return (await runCommand(program, ['--version'])).stdout;
+  };
+  const program = join(cacheDir, 'nats-server');
+  expect(await update(program, '2.9.10')).toContain('2.9.11');
+  expect(await update(program, PINNED_NATS_SERVER)).toContain(PINNED_NATS_SERVER);
+  expect(await update(program, '3.0.0')).toContain(PINNED_NATS_SERVER);
+  const onPath = join(await pathWith('2.9.10'), 'nats-server');
+  expect(await update(onPath, PINNED_NATS_SERVER)).toContain('2.9.10');
 });
 
 /** Detected by trying, since it needs apt, package lists and a reachable mirror. */

@@ -2,14 +2,15 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
-import { chmod, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, cp, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import pg from 'pg';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { startPostgres } from '../../src/index.ts';
+import { startPostgres, updatePostgres } from '../../src/index.ts';
 import { embeddedBinaries } from '../../src/postgres/binaries.ts';
 import { findPostgres } from '../../src/postgres/find.ts';
+import { layoutOf } from '../../src/postgres/layout.ts';
 import { scratchFolder } from '../scratch.ts';
 
 const INSTALLED = '/usr/lib/postgresql';
@@ -38,12 +39,12 @@ async function bareMachine() {
     log: (line: string) => void lines.push(line),
   };
   const find = (dataMajor?: string) => findPostgres(undefined, dataMajor, { search, packaged: [] });
-  return { folder, mirror, lines, find };
+  return { folder, mirror, lines, find, search };
 }
 
-async function publish(mirror: string, name: string, paths: string[], fields = '') {
+async function publish(mirror: string, name: string, paths: string[], fields = '', version = 99) {
   const [root, archive] = [join(mirror, name), join(mirror, `${name}.deb`)];
-  const control = `Package: ${name}\nVersion: 99\nArchitecture: all\nMaintainer: test\nDescription: test\n${fields}`;
+  const control = `Package: ${name}\nVersion: ${version}\nArchitecture: all\nMaintainer: test\nDescription: test\n${fields}`;
   await mkdir(join(root, 'DEBIAN'), { recursive: true });
   await writeFile(join(root, 'DEBIAN/control'), control);
   const filter = (path: string) => !/\/(bitcode|man)$/.test(path);
@@ -80,6 +81,27 @@ describe.skipIf(because("needs Debian's PostgreSQL", major === undefined))(
       const { rows } = await client.query("select setting from pg_config where name = 'SHAREDIR'");
       await client.end();
       expect(rows).toEqual([{ setting: `${first.root}/usr/share/postgresql/${major}` }]);
+    });
+
+    test("the distribution's is replaced when the mirror has an update, and only then", async () => {
+      const { folder, mirror, find, search } = await bareMachine();
+      const paths = [`${INSTALLED}/${major}/bin`];
+      await publish(mirror, `postgresql-${major}`, paths);
+      const { root, postgres } = await find(major);
+      const data = join(folder, 'data');
+      await mkdir(layoutOf(data).data, { recursive: true });
+      await writeFile(join(layoutOf(data).data, 'PG_VERSION'), `${major}\n`);
+      const { ino } = await stat(postgres);
+      await updatePostgres(data, search);
+      expect((await stat(postgres)).ino).toBe(ino);
+
+      await writeFile(join(mirror, 'Packages'), '');
+      await expect(updatePostgres(data, search)).rejects.toThrow('apt-get knows no');
+      await publish(mirror, `postgresql-${major}`, paths, '', 100);
+      await updatePostgres(data, search);
+      expect(await readFile(join(root, 'packages.txt'), 'utf8')).toContain('_100_');
+      expect((await stat(postgres)).ino).not.toBe(ino);
+      expect(readdirSync(search.cacheDir)).toEqual([major]);
     });
 
     test('the bundled one runs, with the reason, if the distribution has only an old one', async () => {

@@ -5,6 +5,7 @@ import {
   findNatsServer,
   renderTrust,
   startNatsServer,
+  updateNatsServer,
   type NatsConfig,
   type NatsTrust,
   type RunningNats,
@@ -19,6 +20,7 @@ import { isLocal, type HttpAddress } from './http-address.ts';
 import { keepServer } from './parts.ts';
 import type { Runtime } from './runtime.ts';
 import type { Outcome } from './steps.ts';
+import { keepUpdated } from './updates.ts';
 
 /** As `TM_NATS_ADVERTISE` says that agents reach the broker on the API's port. */
 const GATEWAY = 'websocket';
@@ -74,13 +76,12 @@ export async function startNats(
   };
 }
 
-async function prepareServer(
-  config: NatsConfig,
-  find: typeof findNatsServer,
-  { settings, paths, note: log }: Runtime,
-) {
+async function prepareServer(config: NatsConfig, find: typeof findNatsServer, runtime: Runtime) {
+  const { settings, paths, note: log } = runtime;
   const cacheDir = join(settings.cacheDirectory, 'nats-server');
-  const binary = await find({ env: settings.environment, cacheDir, log });
+  const search = { env: settings.environment, cacheDir, log };
+  const binary = await find(search);
+  keepUpdated('nats-server', () => updateNatsServer(binary.path, search), runtime);
   return { binary, options: { binary: binary.path, directory: paths.natsFolder, config, log } };
 }
 

@@ -1,10 +1,11 @@
 /** The database: the user's own, or a real PostgreSQL whose data is in the data folder. */
-import { sizedSettings, startPostgres as startLocal } from '@trustmonitor/servers';
+import { sizedSettings, startPostgres as startLocal, updatePostgres } from '@trustmonitor/servers';
 import { postgresCache } from '@trustmonitor/cli-base/settings';
 import { withoutPassword } from '@trustmonitor/cli-base/output/words';
 import { keepServer } from './parts.ts';
 import type { Runtime } from './runtime.ts';
 import type { Outcome } from './steps.ts';
+import { keepUpdated } from './updates.ts';
 
 /** Returns the URL. `port`: 0 for any free one. */
 export async function startPostgres(runtime: Runtime, port = 0): Promise<Outcome<string>> {
@@ -21,6 +22,8 @@ export async function startPostgres(runtime: Runtime, port = 0): Promise<Outcome
   };
   const start = (before: number | null) => startLocal({ ...options, port: before ?? port });
   const server = (await keepServer('postgres', start, runtime))();
+  const search = { cacheDir: options.cacheDir, env: environment, log: runtime.note };
+  keepUpdated('PostgreSQL', () => updatePostgres(options.dataDirectory, search), runtime);
   return {
     value: server.url,
     summary: `on 127.0.0.1:${server.port}, data in ${runtime.paths.postgresFolder}`,
