@@ -7,5 +7,5 @@ const program = join(__dirname, '../dist/program/packages/cli/bin/trustmonitor.j
 if (existsSync(program)) require(program);
 else {
   process.stderr.write('This checkout has not been built. Run `npm start` in it first.\n');
-  process.exitCode = 1;
+  process.exitCode = 2;
 }

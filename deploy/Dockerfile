@@ -16,7 +16,7 @@ WORKDIR /src
 COPY . .
 RUN npm ci --ignore-scripts && node scripts/build/program.ts \
  && npm sbom --sbom-format cyclonedx --omit dev --omit optional > dist/program/trustmonitor.cdx.json \
- && cp LICENSE deploy/image/healthcheck.mjs dist/program && chmod -R a+rX dist/program \
+ && cp deploy/image/healthcheck.mjs dist/program && chmod -R a+rX dist/program \
  && mv dist/program /opt/trustmonitor && rm -rf node_modules /root/.npm
 
 FROM scratch AS sbom

@@ -34,6 +34,7 @@ x-coordinator-environment: &coordinator-environment
   TM_HTTP_ADDR: 0.0.0.0:7070
   TM_PUBLIC_URL: ${TM_PUBLIC_URL:-http://127.0.0.1:7070}
   TM_TRUSTED_PROXIES: ${TM_TRUSTED_PROXIES:-}
+  TM_CACHE_DIR: /var/tmp/trustmonitor
   TM_ROOT_FILE: /run/trustmonitor/root.json
   TM_KEYRING_FILE: /run/trustmonitor/keyring.json
   TM_REPORT_KEY_FILE: /run/trustmonitor/coordinator-report.key
@@ -66,7 +67,8 @@ x-coordinator: &coordinator
   entrypoint: [node, /opt/trustmonitor/packages/coordinator/dist/main.js]
   # The owner of the private files in state/coordinator.
   user: ${TM_USER:?run prepare.sh}
-  volumes: ['./state/coordinator:/run/trustmonitor:ro']
+  # The unnamed volume holds the downloads that it hands out.
+  volumes: ['./state/coordinator:/run/trustmonitor:ro', /var/tmp]
   networks: [api, broker, database]
   depends_on:
     postgres: { condition: service_healthy }

@@ -3,7 +3,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import Fastify from 'fastify';
-import openapiTS, { astToString, type OpenAPI3 } from 'openapi-typescript';
+import {
+  writeTypeScript,
+  type TypedDocument,
+} from '../../packages/client/src/generate/typescript.ts';
 import { readConfig } from '../../packages/coordinator/src/config.ts';
 import { addRoutes } from '../../packages/coordinator/src/api/app.ts';
 import {
@@ -42,11 +45,4 @@ const document = JSON.stringify(await documentOf(app));
 await app.close();
 
 if (process.argv.includes('--print')) process.stdout.write(document);
-else await writeTypes();
-
-async function writeTypes(): Promise<void> {
-  // A field with a default is optional in a request.
-  const ast = await openapiTS(JSON.parse(document) as OpenAPI3, { defaultNonNullable: false });
-  const types = `/* Generated from /openapi.json by scripts/build/api-types.ts. Do not edit. */\n${astToString(ast)}`;
-  await writeFile(TYPES, types);
-}
+else await writeFile(TYPES, writeTypeScript(JSON.parse(document) as TypedDocument));

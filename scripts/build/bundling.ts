@@ -67,13 +67,11 @@ export const ourModules = (read = readModule): Plugin => ({
 /** Rewrites `import.meta`, so that a module sees its own place in the program, and those of the files that it resolves. */
 function inProgram(path: string, source: string): string {
   const refer = (place: string): string => `(__root+${JSON.stringify(place)})`;
-  // The bundled verifier has its page beside it.
-  const own = path.replace('/commands/evidence/verify/verifier.ts', '/verifier/verifier.ts');
   return source
     .replaceAll(/import\.meta\.resolve\(\s*"([^"]+)"\s*\)/g, (_call, specifier: string) =>
       refer(PDF_DATA[specifier] ?? placeInProgram(resolveModule(specifier, path))),
     )
-    .replaceAll('import.meta.url', refer(placeInProgram(own)));
+    .replaceAll('import.meta.url', refer(placeInProgram(path)));
 }
 
 /**

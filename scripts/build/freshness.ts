@@ -14,7 +14,16 @@ export const PARTS = {
   pages: 'packages/evidence/dist/page',
 };
 
-const SOURCES = ['docs/runbooks', 'package-lock.json', 'scripts/build'];
+/** What the program carries unchanged, from outside `packages`. */
+export const CARRIED = [
+  'LICENSE',
+  'docs/runbooks',
+  'deploy/grafana/dashboards',
+  'deploy/kubernetes',
+  'deploy/prometheus/rules.yml',
+];
+
+const SOURCES = [...CARRIED, 'package-lock.json', 'scripts/build'];
 /** Of a package. */
 const NO_SOURCES = /^(?:dist\b.*|node_modules|test|\..*)$/;
 /** Generated, and only types. */

@@ -10,6 +10,7 @@ import { buildWithinBudget, FONTS, OPTIONS, ourModules, PDF_DATA, toAscii } from
 import { buildClientBundle } from './client-bundle.ts';
 import { buildConsole } from './console.ts';
 import {
+  CARRIED,
   digestSources,
   isBuiltFrom,
   PARTS,
@@ -21,9 +22,9 @@ import { buildFunctions } from './functions.ts';
 import { buildWithLibrariesApart } from './libraries-apart.ts';
 import { licences } from './licences.ts';
 import { loadModules, toModulePath, placeInProgram } from './modules.ts';
-import { buildPages, PAGE_FILE } from './page.ts';
+import { buildPages } from './page.ts';
 import { buildServices } from './services.ts';
-import { packageFile } from './verifier.ts';
+import { buildVerifier } from './verifier.ts';
 import { sizeEnvironment } from '../start/room.mjs';
 import { ROOT, runMain } from '../steps.mjs';
 
@@ -33,7 +34,8 @@ const ENTRIES = {
   'packages/cli/dist/main': 'packages/cli/src/main.ts',
   'packages/supervisor/dist/demo-target/main': 'packages/supervisor/src/demo-target/main.ts',
   'packages/supervisor/dist/chores/main': 'packages/supervisor/src/chores/main.ts',
-  'packages/cli/dist/verifier/verifier': 'packages/cli/src/commands/evidence/verify/verifier.ts',
+  'packages/cli/dist/verifier': 'packages/cli/src/commands/evidence/verify/verifier.ts',
+  'packages/client/dist/generate/main': 'packages/client/src/generate/main.ts',
 };
 const SHARED = 'packages/shared';
 const SERVICES = [
@@ -59,7 +61,10 @@ const BESIDE = [
   ...Object.values(PARTS),
   'packages/coordinator/migrations',
   'packages/coordinator/pages',
-  'docs/runbooks',
+  ...CARRIED,
+  // From these, a server generates the API's clients.
+  ...['README.md', 'package.json', 'runtime'].map((path) => `packages/client/${path}`),
+  ...globSync('packages/client/src/*.ts', { cwd: ROOT, exclude: ['**/openapi.ts'] }),
 ];
 const DATABASE_FUNCTIONS = 'packages/coordinator/src/**/*.sql';
 
@@ -94,7 +99,8 @@ async function bundleProgram(): Promise<void> {
       join(ROOT, 'node_modules/playwright-core/index.js'),
     ];
     await buildClientBundle(join(partial, 'packages/cli/dist/client'));
-    for (const path of BESIDE) await cp(join(ROOT, path), join(partial, path), { recursive: true });
+    for (const path of BESIDE)
+      await cp(join(ROOT, path), join(partial, path), { recursive: true, dereference: true });
     for (const file of globSync(DATABASE_FUNCTIONS, { cwd: ROOT }).map((path) =>
       join(ROOT, path),
     )) {
@@ -108,7 +114,7 @@ async function bundleProgram(): Promise<void> {
       const to = join(partial, RUNNER_FOLDER, 'playwright', file);
       await cp(join(ROOT, 'node_modules/playwright-core', file), to);
     }
-    await copyVerifier(partial);
+    await buildVerifier(partial);
     const icons = await readFile(join(ROOT, 'packages/console/ICONS-LICENSE.txt'), 'utf8');
     await writeFile(join(partial, 'THIRD-PARTY.txt'), await licences(modules, [icons]));
     await rm(PROGRAM, { recursive: true, force: true });
@@ -188,12 +194,6 @@ const copiedPlaywright: Plugin = {
     build.onResolve({ filter: /^playwright-core$/ }, () => copy);
   },
 };
-
-async function copyVerifier(target: string): Promise<void> {
-  const folder = join(target, 'packages/cli/dist/verifier');
-  await cp(PAGE_FILE, join(folder, 'verify.html'));
-  await writeFile(join(folder, 'package.json'), await packageFile());
-}
 
 if (import.meta.main) {
   Object.assign(process.env, sizeEnvironment());

@@ -75,10 +75,13 @@ export const LONG_JUDGES = {
   debootstrap: 'debootstrap',
   iptables: 'iptables',
   'jupyter-notebook': 'jupyter-notebook',
+  'libatomic1-arm64-cross': '../aarch64-linux-gnu/lib/libatomic.so.1',
+  'libstdc++6-arm64-cross': '../aarch64-linux-gnu/lib/libstdc++.so.6',
   mmdebstrap: 'mmdebstrap',
   netavark: '../lib/podman/netavark',
   podman: 'podman',
   'python3-django': 'django-admin',
+  'qemu-user': 'qemu-aarch64',
   runc: 'runc',
   socat: 'socat',
 };

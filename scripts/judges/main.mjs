@@ -16,7 +16,7 @@ import {
   LONG_JUDGES,
   unpackDebianPackages,
 } from './debian-packages.mjs';
-import { installNpmPackage, WORKERD } from './npm-packages.mjs';
+import { installNpmPackage, unpackArmNode, WORKERD } from './npm-packages.mjs';
 import { installPreviousRelease } from './releases.mjs';
 import { runMain } from '../steps.mjs';
 
@@ -30,6 +30,7 @@ export async function installJudges({ isLongRun = false } = {}) {
   await installCondaPackages(CONDA_PDF, '.cache/conda-pdf');
   await installCondaPackages(CONDA_CURRENT, '.cache/conda-current');
   await installNpmPackage(WORKERD);
+  if (isLongRun) await unpackArmNode();
   await installPreviousRelease();
 }
 

@@ -14,7 +14,6 @@ const DEVELOPMENT_FIELDS = [
   'workspaces',
   'scripts',
   'devDependencies',
-  'overrides',
   'packageManager',
   'allowScripts',
 ];

@@ -4,7 +4,6 @@ import { join, relative } from 'node:path';
 import { zipSync } from 'fflate';
 import { PROGRAM } from '../build/program.ts';
 import { writeChecksums } from './checksums.mjs';
-import { ROOT } from '../steps.mjs';
 
 const NAME = 'terraform-provider-trustmonitor';
 const LAUNCHER = `#!/bin/sh
@@ -21,7 +20,6 @@ export async function packProvider(output, version, platform, node) {
   const files = {
     [`${NAME}_v${version}`]: entry(Buffer.from(LAUNCHER), 0o755),
     node: entry(await readFile(node), 0o755),
-    LICENSE: entry(await readFile(join(ROOT, 'LICENSE')), 0o644),
   };
   const found = await readdir(PROGRAM, { recursive: true, withFileTypes: true });
   const paths = found.filter((one) => one.isFile()).map((one) => join(one.parentPath, one.name));

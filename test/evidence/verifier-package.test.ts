@@ -43,21 +43,11 @@ const pack = async (source: string): Promise<string> => {
 beforeAll(async () => {
   await succeed(process.execPath, [join(ROOT, 'scripts/build/verifier.ts')], ROOT);
   folder = await mkdtemp(join(tmpdir(), 'tm-verifier-'));
-  const { dependencies } = JSON.parse(await readFile(join(BUILT, 'package.json'), 'utf8')) as {
-    dependencies: Record<string, string>;
-  };
-  expect(Object.keys(dependencies)).toEqual(['@noble/ed25519', '@noble/hashes', 'canonicalize']);
-
-  // Pack the dependencies from this checkout, so that no registry is contacted.
-  const sources = [
-    BUILT,
-    ...Object.keys(dependencies).map((name) => join(ROOT, 'node_modules', name)),
-  ];
-  const tarballs = await Promise.all(sources.map(pack));
+  const tarball = await pack(BUILT);
   const home = join(folder, 'home');
   await mkdir(home);
   await writeFile(join(home, 'package.json'), '{"private":true}');
-  await succeed('npm', ['install', '--offline', '--no-audit', '--no-fund', ...tarballs], home);
+  await succeed('npm', ['install', '--offline', '--no-audit', '--no-fund', tarball], home);
   alone = join(home, 'node_modules/.bin/trustmonitor-verify');
 });
 
@@ -92,7 +82,7 @@ test('the bundled program runs `verify` without loading the other commands', asy
   const command = [process.execPath, CLI, 'verify', '--help'];
   await succeed('env', [`NODE_V8_COVERAGE=${coverage}`, ...command], folder);
   const loaded = await readFile(join(coverage, (await readdir(coverage))[0]!), 'utf8');
-  expect(loaded.includes('cli/dist/verifier/verifier.js')).toBe(true);
+  expect(loaded.includes('cli/dist/verifier.js')).toBe(true);
   expect(loaded.match(/dist\/program\/[^"]*\bstart\b[^"]*/)).toBeNull();
 });
 
@@ -118,4 +108,27 @@ test('reports usage errors and invalid files, and includes the verifier page', a
   const page = join(folder, 'page.html');
   expect(await run(alone, ['--save-page', page], folder)).toMatchObject({ code: 0 });
   expect(await readFile(page, 'utf8')).toMatch(/^<!doctype html>/);
+});
+
+test.for([
+  [
+    'an old Node.js',
+    "Object.defineProperty(process.versions,'node',{value:'20.1.0'})",
+    'needs Node.js 26',
+  ],
+  ['a missing built-in', 'globalThis.TextDecoder=undefined', 'cannot run'],
+  [
+    'cryptography that fails',
+    "process.getBuiltinModule('crypto').verify=()=>false",
+    'cannot check Ed25519',
+  ],
+  ['an internal error', "Date.now=()=>{throw Error('no clock')}", 'no clock'],
+])('with %s, it exits with 2 and gives no verdict', async ([, fault, reason]) => {
+  const { net, bytes } = incidentFixture();
+  await writeFile(join(folder, 'sound.json'), bytes);
+  await writeFile(join(folder, 'root.json'), JSON.stringify(net.root));
+  const args = [`--import=data:text/javascript,${fault}`, alone, 'sound.json', '--root=root.json'];
+  const { code, stderr } = await run(process.execPath, args, folder);
+  expect([code, stderr]).toEqual([2, expect.stringContaining(reason!)]);
+  expect(stderr).not.toMatch(/not verified/i);
 });

@@ -8,7 +8,8 @@ if (Number.parseInt(process.versions.node, 10) < 26) {
   process.stderr.write(
     `TrustMonitor needs Node 26 or newer, and this is Node ${process.versions.node}. Install a newer one from nodejs.org.\n`,
   );
-  process.exit(1);
+  // 1 would read as a failed check or forged evidence.
+  process.exit(2);
 }
 
 // A checkout has no bundle, and runs the source.

@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import type * as Verifier from './commands/evidence/verify/verifier.ts';
 
-const VERIFIER = new URL('verifier/verifier.js', import.meta.url).href;
+const VERIFIER = new URL('verifier.js', import.meta.url).href;
 const isBundled = (): boolean => existsSync(new URL('client', import.meta.url));
 
 if (process.argv[2] === 'verify' && isBundled())

@@ -1,4 +1,4 @@
-/** The package as docs/api.md has users make it. Node.js strips no types in node_modules, so it must export JavaScript. */
+/** The package as `npm pack` makes it in a checkout. Node.js strips no types in node_modules, so it must export JavaScript. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

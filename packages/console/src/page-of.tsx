@@ -47,6 +47,9 @@ const PeoplePage = lazyPage(async () => (await import('./people/people.tsx')).Pe
 const AccountPage = lazyPage(async () => (await import('./people/account.tsx')).AccountPage);
 
 const SettingsPage = lazyPage(async () => (await import('./settings/settings.tsx')).SettingsPage);
+const DownloadsPage = lazyPage(
+  async () => (await import('./settings/downloads.tsx')).DownloadsPage,
+);
 const AuditPage = lazyPage(async () => (await import('./settings/audit.tsx')).AuditPage);
 const RecoveryPage = lazyPage(
   async () => (await import('./diagnostics/recovery.tsx')).RecoveryPage,
@@ -114,6 +117,7 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   people: PeoplePage,
   account: AccountPage,
   settings: SettingsPage,
+  downloads: DownloadsPage,
   diagnostics: DiagnosticsPage,
   recovery: RecoveryPage,
   audit: AuditPage,

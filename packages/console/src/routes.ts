@@ -34,6 +34,7 @@ const PAGES = {
   people: { path: '/people', title: 'People' },
   account: { path: '/account', title: 'Your account' },
   settings: { path: '/settings', title: 'Settings' },
+  downloads: { path: '/downloads', title: 'Downloads' },
   diagnostics: { path: '/diagnostics', title: 'Diagnostics' },
   recovery: { path: '/recovery', title: 'Recovery' },
   audit: { path: '/audit', title: 'Change history' },
@@ -121,6 +122,7 @@ export const paths = {
   people: '/people',
   account: '/account',
   settings: '/settings',
+  downloads: '/downloads',
   diagnostics: '/diagnostics',
   recovery: '/recovery',
   audit: '/audit',
@@ -163,5 +165,6 @@ export const TEAM_PAGES: readonly Route['page'][] = [
   'on-call',
   'people',
   'account',
+  'downloads',
   'nowhere',
 ];

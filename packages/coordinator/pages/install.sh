@@ -7,9 +7,6 @@
 # and `failure` (of the last upgrade that the server asked for).
 set -eu
 umask 022
-URL=@URL@
-PIN=@PIN@
-PLATFORM=@PLATFORM@
 RELEASE=@RELEASE@
 AGENT_SHA256=@AGENT_SHA256@
 MAIN=packages/agent/dist/main.js
@@ -19,20 +16,8 @@ BROWSER_DROP_IN=trustmonitor-agent.service.d/browser.conf
 ON_REQUEST=trustmonitor-agent-auto-upgrade
 # The timer of 0.8.0 and earlier.
 DAILY=trustmonitor-agent-upgrade
-
-fail() { echo "trustmonitor: $1" >&2; exit 1; }
-
-# 90: the server has another key now, which is fine if an authority of this machine vouches for it.
-fetch() {
-  set -- -fsS --connect-timeout "${connect_s:-8}" --speed-time 60 "$URL/install$1"
-  if [ -z "$PIN" ]; then curl "$@"; return; fi
-  { complaint=$(curl -k --pinnedpubkey "$PIN" "$@" 2>&1 >&3) && status=0 || status=$?; } 3>&1
-  case $status in
-    0) ;;
-    90) curl "$@" ;;
-    *) echo "$complaint" >&2; return "$status" ;;
-  esac
-}
+# shellcheck source-path=SCRIPTDIR
+. ./install-shared.sh
 
 proxy_settings() { env | grep -Ei '^(https?|no)_proxy=.' || true; }
 
@@ -156,38 +141,15 @@ background_failed() {
 }
 background_remove() { :; }
 
-is_new_enough() {
-  "$1" -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null
-}
-
-# The system's Node gets its updates. Services see no home folders, where version managers put theirs.
-place_node() {
-  found=$(command -v node || true)
-  if is_new_enough "$found"; then
-    real=$("$found" -p process.execPath)
-    case $real in
-      */Cellar/*) ln -s "$found" "$1" ;;
-      /usr/*) ln -s "$real" "$1" ;;
-      *) cp "$real" "$1" ;;
-    esac
-  elif [ "$(uname -s)-$(uname -m)" = "$PLATFORM" ]; then
-    fetch /node > "$1"
-    chmod 755 "$1"
-  elif [ -e "$base/current/node" ]; then cp -P "$base/current/node" "$1"; fi
-  is_new_enough "$1" || fail "install Node.js 26 or newer for $(uname -s) $(uname -m), with libatomic on Linux, then try again"
-}
-
 # Beside the release that runs, and whole or not at all.
 download() {
   [ ! -d "$base/releases/$RELEASE" ] || return 0
+  check_machine "$base"
   part=$base/releases/partial
   rm -rf "$part"
   mkdir -p "$part/packages/agent/dist"
-  place_node "$part/node"
-  fetch /agent.js > "$part/$MAIN"
-  "$part/node" -e 'const sum = require("crypto").createHash("sha256").update(require("fs").readFileSync(process.argv[1]));
-    process.exit(sum.digest("hex") === process.argv[2] ? 0 : 1)' "$part/$MAIN" "$AGENT_SHA256" ||
-    fail 'the download of the agent is damaged: try again'
+  place_node "$part" "$base/current"
+  fetch_checked /agent.js "$AGENT_SHA256" "$part/$MAIN"
   fetch /package.json > "$part/packages/agent/package.json"
   [ ! -d "$base/current/packages/probes" ] || download_runner "$part"
   fetch '' > "$part/manage"
@@ -257,6 +219,7 @@ enrol() {
 }
 
 join() {
+  has ping || echo "ICMP checks need ping, which this machine lacks. To add it: $(name_install_command iputils-ping)" >&2
   choose_proxy "${2:-}"
   download
   mkdir -p "$settings" "${command%/*}" "${data%/*}"

@@ -147,7 +147,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     corsOrigins: () => origins(env, 'TM_CORS_ORIGINS'),
     apiLimits: () => readLimits(given(env, 'TM_API_LIMITS') ?? ''),
     publicUrl: ownUrl,
-    containerImage: () => given(env, 'TM_CONTAINER_IMAGE'),
+    ...installerReaders(env, adminTokenFile),
     adminTokenFile,
     secretKeyFile: () =>
       given(env, 'TM_SECRET_KEY_FILE') ?? join(dirname(adminTokenFile()), 'secret.key'),
@@ -191,6 +191,15 @@ function publicUrl(text: string): string {
     `is "${text}": after the host, write only a path of letters, digits and dashes, such as https://example.com/uptime`,
   );
 }
+
+const installerReaders = (env: Environment, adminTokenFile: () => string) => ({
+  containerImage: () => given(env, 'TM_CONTAINER_IMAGE'),
+  cacheFolder: () => given(env, 'TM_CACHE_DIR') ?? join(dirname(adminTokenFile()), 'cache'),
+  nodeMirror() {
+    const url = given(env, 'TM_NODE_MIRROR');
+    return url === undefined ? null : httpUrl('TM_NODE_MIRROR', url);
+  },
+});
 
 const databaseReaders = (env: Environment) => ({
   databaseUrl: () => databaseUrl(env),

@@ -73,6 +73,7 @@ export const ERROR_CATALOGUE = {
   'postgres.too_old': { title: 'PostgreSQL is older than 15', http: 500 },
   'port.taken': { title: 'The port is in use', http: 500 },
   'data.unwritable': { title: 'The data folder is not writable', http: 500 },
+  'download.unavailable': { title: 'The server cannot prepare a download', http: 500 },
   'agent.running': { title: 'An agent is already running in this folder', http: 500 },
   'stack.running': { title: 'A stack is already running in this folder', http: 500 },
   'stack.not_running': { title: 'No stack is running in this folder', http: 503 },

@@ -320,6 +320,7 @@ export {
   describeHttpStatus,
   describeStepFailure,
 } from './api/http-status.ts';
+export { DownloadsResource } from './api/downloads.ts';
 export { SharingResource } from './api/sharing.ts';
 export { parseValueSource, type ValueSource } from './assertions/value-source.ts';
 export { CSV_MEDIA_TYPE, formatCsv, formatCsvTable, type CsvColumns } from './api/csv.ts';

@@ -78,6 +78,7 @@ spec:
             - { name: TM_TRUSTED_PROXIES, value: {{ join "," . | quote }} }
             {{- end }}
             - { name: TM_STATE_FILE, value: /tmp/coordinator.state }
+            - { name: TM_CACHE_DIR, value: /var/tmp/trustmonitor }
             - { name: TM_ROOT_FILE, value: /run/trustmonitor/keys/root.json }
             - { name: TM_KEYRING_FILE, value: /run/trustmonitor/keys/keyring.json }
             - { name: TM_REPORT_KEY_FILE, value: /run/trustmonitor/keys/coordinator-report.key }
@@ -149,6 +150,7 @@ spec:
             - { name: keys, mountPath: /run/trustmonitor/keys, readOnly: true }
             - { name: database, mountPath: /run/trustmonitor/database, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            - { name: cache, mountPath: /var/tmp }
             {{- if $hasCa }}
             {{- include "trustmonitor.caMount" $ | nindent 12 }}
             {{- end }}
@@ -175,6 +177,9 @@ spec:
             items: [{ key: {{ .database.key | quote }}, path: url }]
         - name: tmp
           emptyDir: { medium: Memory, sizeLimit: 64Mi }
+        # The downloads that it hands out, with Node.js for four platforms.
+        - name: cache
+          emptyDir: { sizeLimit: 1Gi }
         {{- if $hasCa }}
         {{- include "trustmonitor.caVolume" $ | nindent 8 }}
         {{- end }}

@@ -93,6 +93,7 @@ const PAGES: readonly Command[] = [
     also: 'password passkey',
   },
   { words: 'Settings', to: paths.settings, icon: 'settings', also: 'tokens digest retention' },
+  { words: 'Downloads', to: paths.downloads, icon: 'settings', also: 'install cli verifier' },
   {
     words: 'Diagnostics',
     to: paths.diagnostics,

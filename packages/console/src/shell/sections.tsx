@@ -74,6 +74,7 @@ const SECTIONS: readonly Section[] = [
     tabs: [
       [paths.people, 'People'],
       [paths.settings, 'Server and tokens'],
+      [paths.downloads, 'Downloads'],
       [paths.diagnostics, 'Diagnostics'],
       [paths.recovery, 'Recovery', 'admin'],
       [paths.audit, 'Change history', 'audit:read'],

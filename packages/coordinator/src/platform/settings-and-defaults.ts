@@ -30,6 +30,14 @@ const NETWORK = {
     fallback: 'trustmonitor:standalone',
     what: 'The image in the line that starts an agent’s container. Each image sets its own name.',
   },
+  TM_CACHE_DIR: {
+    unset: '`cache` beside the admin token',
+    what: 'The folder in which the [downloads](downloads.md) are kept once they are packed.',
+  },
+  TM_NODE_MIRROR: {
+    unset: 'nodejs.org, then npm',
+    what: 'A mirror of `https://nodejs.org/dist`, from which [Node.js for other platforms](downloads.md#nodejs) comes.',
+  },
   TM_TLS_ADDR: { what: 'A further address for HTTPS, such as `0.0.0.0:443`.' },
   TM_TLS_CERT_FILE: { what: 'Its certificate chain (PEM), reloaded when it changes.' },
   TM_TLS_KEY_FILE: { what: 'Its private key (PEM).' },

@@ -318,6 +318,8 @@ export async function testNetwork(
       enrolmentKeyFile: keys.enrolmentKeyFile,
       natsAccountSeed: null,
       natsAdvertise: 'nats://broker.example:4222',
+      cacheFolder: join(keys.folder, 'cache'),
+      nodeMirror: 'http://127.0.0.1:1',
       witnessUrls: new Map(),
       timestampUrls: [],
       rdapBootstrapUrl: null,

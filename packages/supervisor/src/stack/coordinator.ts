@@ -73,6 +73,7 @@ export async function startCoordinators(
     await start(name, [coordinatorScript()], {
       TM_WATCH_DISK: paths.root,
       ...settings.environment,
+      TM_CACHE_DIR: settings.cacheDirectory,
       TM_NATS_ADVERTISE: settings.environment['TM_NATS_ADVERTISE'] || advertised,
       TM_STATE_FILE: findStateFile(paths, name),
       TM_CHANNELS_FILE: paths.channelsFile,

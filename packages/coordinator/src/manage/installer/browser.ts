@@ -1,15 +1,17 @@
 /** What `trustmonitor-agent browser on` installs: the runner's files, and the units that start it as another user. */
 import { readdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { locateInProgram } from './program.ts';
 
 const RUNNER = 'dist/browser/runner/';
 
-/** The texts of the runner's files, by their path in `packages/probes` of a release. `agent`: its bundle there. */
-export async function readRunnerFiles(agent: URL): Promise<Record<string, string>> {
-  const folder = new URL('../../probes/', agent);
-  const below = await readdir(new URL(RUNNER, folder), { recursive: true });
+/** The texts of the runner's files, by their path in `packages/probes` of a release. */
+export async function readRunnerFiles(): Promise<Record<string, string>> {
+  const folder = locateInProgram('packages/probes');
+  const below = await readdir(join(folder, RUNNER), { recursive: true });
   const files: Record<string, string> = {};
   for (const path of ['package.json', ...below.map((name) => RUNNER + name)]) {
-    const file = new URL(path, folder);
+    const file = join(folder, path);
     if ((await stat(file)).isFile()) files[path] = await readFile(file, 'utf8');
   }
   return files;

@@ -1,4 +1,4 @@
-/** The one-line command that installs an agent, and its certificate pin. */
+/** The one-line commands that install an agent or fetch a download, and their certificate pin. */
 import { hash, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { JoinTokenClaims, JoinTokenResource } from '@trustmonitor/protocol';
@@ -9,6 +9,10 @@ export interface InstallerSettings {
   readonly tls?: { readonly certFile: string } | null;
   readonly authoritiesFile?: string | null;
   readonly containerImage?: string | undefined;
+  /** Where downloads are kept once they are packed. */
+  readonly cacheFolder: string;
+  /** Null for nodejs.org. */
+  readonly nodeMirror: string | null;
   readonly natsAdvertise: string;
   readonly natsAccountSeed: string | null;
 }
@@ -57,6 +61,20 @@ async function certificatesIn(file: string | null | undefined): Promise<X509Cert
   return blocks.map((block) => new X509Certificate(block));
 }
 
+/**
+ * `flags` are curl's short options, and `pinnedFlags` those for each of the two tries with a pin. The first try has
+ * no pin, because a proxy in front of the server has another key, and a certificate that the machine trusts.
+ */
+export function writeCurl(
+  url: string,
+  pin: string | null,
+  flags = '',
+  pinnedFlags = flags,
+): string {
+  if (pin === null) return `curl -fsS${flags} ${url}`;
+  return `curl -fs${pinnedFlags} ${url} || curl -fsSk${pinnedFlags} --pinnedpubkey '${pin}' ${url}`;
+}
+
 /** `sudo` drops the environment, so the proxy is passed to the script. */
 const PROXY = `"'\${https_proxy:-\${HTTPS_PROXY-}}'"`;
 
@@ -65,13 +83,7 @@ const PROXY = `"'\${https_proxy:-\${HTTPS_PROXY-}}'"`;
  * the status of its last command, so a failed download must become that shell's `exit 1`.
  */
 export async function installLine(settings: InstallerSettings, token: string): Promise<string> {
-  const pin = await pinOf(settings);
-  const script = `${settings.publicUrl}/install`;
-  // A proxy in front of the server has another key, and a certificate that the machine trusts.
-  const download =
-    pin === null
-      ? `curl -fsSm8 ${script}`
-      : `curl -fsm4 ${script} || curl -fsSkm4 --pinnedpubkey '${pin}' ${script}`;
+  const download = writeCurl(`${settings.publicUrl}/install`, await pinOf(settings), 'm8', 'm4');
   return `(${download} && echo join ${token} ${PROXY} || echo exit 1) | sudo sh`;
 }
 

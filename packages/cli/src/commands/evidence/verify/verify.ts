@@ -17,6 +17,7 @@ import { writeOutput } from '../../../platform/output/write-output.ts';
 import { askNetwork, type NetworkCheck } from './online.ts';
 import { fileAsJson, hasPassed, printFile, printLead, printTotal, type Checked } from './output.ts';
 import { readKnownRoot } from './root.ts';
+import { requireWorkingSignatures } from './self-test.ts';
 
 interface Options {
   readonly root?: string;
@@ -78,13 +79,23 @@ export function command(
     .option('--token-file <file>', 'token with the scope read, for later records')
     .option('--insecure-ignore-witnesses', 'trust the log without witness cosignatures')
     .option('--save-page <file>', 'save the verifier as one HTML page, for any browser')
-    .addHelpText('after', '\nExit codes: 0 verified, 1 not verified, 2 usage or malformed input.\n')
+    .addHelpText(
+      'after',
+      '\nExit codes: 0 verified, 1 not verified, 2 no verdict: wrong usage, malformed input or an error.\n',
+    )
     .action(async (paths: string[], options: Options) => {
-      if (options.savePage !== undefined) {
-        await writeOutput(options.savePage, await readPage(), context);
-        if (paths.length === 0) return;
+      try {
+        if (options.savePage !== undefined) {
+          await writeOutput(options.savePage, await readPage(), context);
+          if (paths.length === 0) return;
+        }
+        context.exitCode = await verify(paths, options, context);
+      } catch (error) {
+        const { reportError } = await import('../../../platform/output/report-error.ts');
+        const code = reportError(error, context.terminal, context.settings);
+        // Only a verdict may end with the code of "not verified".
+        context.exitCode = code === EXIT.failed ? EXIT.usage : code;
       }
-      context.exitCode = await verify(paths, options, context);
     });
 }
 
@@ -95,6 +106,7 @@ async function verify(
 ): Promise<ExitCode> {
   const known = await readKnownRoot(requireInputs(paths, options));
   const given = await readEvidence(paths);
+  requireWorkingSignatures();
   const { evidence, roots, refused, skipped } = given;
   const manner = { ...options, nowMs: Date.now() };
   const how = {

@@ -37,6 +37,7 @@ export const CONSOLE_PATHS = [
   '/maintenance',
   '/transparency',
   '/settings',
+  '/downloads',
   '/diagnostics',
   '/recovery',
   '/audit',

@@ -1,48 +1,78 @@
-/** `/install`: the agent's install script and the files that it fetches. None is secret. */
-import { hash } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { machine, type } from 'node:os';
-import { Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
+/** `/install`: the install scripts, and the files that a server hands out. None is secret. */
+import { createReadStream } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { DownloadsResource, Slug, Strict, type TrustMonitorError } from '@trustmonitor/protocol';
+import type { FastifyReply } from 'fastify';
+import Type from 'typebox';
 import { readRunnerFiles } from '../../../manage/installer/browser.ts';
-import { authoritiesOf, pinOf, type InstallerSettings } from '../../../manage/installer/line.ts';
+import { Downloads, FILE_NAMES } from '../../../manage/installer/downloads.ts';
+import type { CachedFile } from '../../../manage/installer/file-cache.ts';
+import { authoritiesOf } from '../../../manage/installer/line.ts';
+import { NODE_PLATFORMS, OWN_PLATFORM } from '../../../manage/installer/node.ts';
+import { readAgentManifest } from '../../../manage/installer/program.ts';
+import { writeAgentScript, writeCliScript } from '../../../manage/installer/scripts.ts';
 import { SERVICE_FILES } from '../../../manage/installer/services.ts';
-import type { ApiContext, Router } from '../../http/context.ts';
 import { PUBLIC_PAGE } from '../../http/browser.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { documentOf } from '../../http/openapi/document.ts';
 
-const SCRIPT = new URL('../../../../pages/install.sh', import.meta.url);
-const AGENT = [
-  // A coordinator that runs from source serves the agent of the checkout's program.
-  '../../../../../../dist/program/packages/agent/dist/main.js',
-  '../../../../../agent/dist/main.js',
-].map((path) => new URL(path, import.meta.url));
-
-/** As `uname -s` and `uname -m` name it. */
-const PLATFORM = `${type()}-${machine()}`;
+/** Below the time after which proxies and the install script give up on a silent request. */
+const STATUS_WAIT_MS = 15_000;
 
 export function installRoutes(app: Router, context: ApiContext): void {
-  const { settings, roster, keyRings } = context;
+  const { settings, roster, keyRings, log } = context;
+  const downloads = new Downloads(settings, () => documentOf(app), log);
+  const digest = async (name: 'agent.js' | 'cli.tgz') => (await downloads.prepare(name)).sha256;
   const text = (path: string, answer: () => Promise<string> | string): void => {
     app.get(path, PUBLIC_PAGE, async (_request, reply) =>
       reply.type('text/plain; charset=utf-8').send(await answer()),
     );
   };
 
-  text('/install', () => scriptFor(settings));
-  text('/install/agent.js', () => readFile(agentFile(), 'utf8'));
-  text('/install/package.json', () => readManifest());
-  text('/install/browser.json', async () => {
-    const agent = sha256(await readFile(agentFile()));
-    return JSON.stringify({ agent, files: await readRunnerFiles(agentFile()) });
+  endpoints(app, 'system').get('/v1/downloads', {
+    scope: 'public',
+    operationId: 'listDownloads',
+    summary: 'List the tools that this server hands out, with their checksums and install commands',
+    response: { 200: DownloadsResource },
+    handler: () => downloads.describe(),
   });
+
+  text('/install', async () => writeAgentScript(settings, await digest('agent.js')));
+  text('/install/cli', async () => writeCliScript(settings, await digest('cli.tgz')));
+  text('/install/SHA256SUMS', () => downloads.listChecksums());
+  text('/install/package.json', readAgentManifest);
+  text('/install/browser.json', async () =>
+    JSON.stringify({ agent: await digest('agent.js'), files: await readRunnerFiles() }),
+  );
   text('/install/ca.pem', () => authoritiesOf(settings));
   for (const [name, content] of Object.entries(SERVICE_FILES)) {
     text(`/install/${name}`, () => content);
   }
+  for (const name of FILE_NAMES) {
+    app.get(`/install/${name}`, PUBLIC_PAGE, async (_request, reply) =>
+      sendFile(reply, name, await downloads.prepare(name)),
+    );
+  }
 
-  app.get('/install/node', PUBLIC_PAGE, (_request, reply) =>
-    reply.type('application/octet-stream').send(createReadStream(process.execPath)),
-  );
+  const platform = Type.Enum([...NODE_PLATFORMS]);
+  const byPlatform = {
+    ...PUBLIC_PAGE,
+    schema: { hide: true, params: Strict({ platform: Type.Optional(platform) }) },
+  };
+  app.get('/install/node/:platform?', byPlatform, async ({ params }, reply) => {
+    const name = params.platform ?? OWN_PLATFORM;
+    return sendFile(reply, `node-${name}.gz`, await downloads.prepareNode(name));
+  });
+  // The install scripts poll this: `ready SHA256`, `preparing`, or why it has failed.
+  app.get('/install/node-status/:platform', byPlatform, async ({ params }, reply) => {
+    const status = downloads.prepareNode(params.platform ?? OWN_PLATFORM).then(
+      ({ sha256 }) => `ready ${sha256}`,
+      (error: unknown) => `${(error as Error).message}. ${(error as TrustMonitorError).hint}`,
+    );
+    const waited = sleep(STATUS_WAIT_MS, 'preparing', { ref: false });
+    return reply.type('text/plain').send(`${await Promise.race([status, waited])}\n`);
+  });
   // The install script polls this without a token. The time distinguishes a new process from the
   // previous one.
   app.get(
@@ -56,38 +86,11 @@ export function installRoutes(app: Router, context: ApiContext): void {
   );
 }
 
-async function scriptFor(settings: InstallerSettings): Promise<string> {
-  const script = await readFile(SCRIPT, 'utf8');
-  const { version } = JSON.parse(await readManifest()) as { version: string };
-  const digest = sha256(await readFile(agentFile()));
-  const pin = (await pinOf(settings)) ?? '';
-  const unit = SERVICE_FILES['system-unit'];
-  const build = sha256([digest, script, unit, process.version, settings.publicUrl, pin].join('\n'));
-  const values = {
-    URL: settings.publicUrl,
-    PIN: pin,
-    PLATFORM,
-    RELEASE: `${version}+${build.slice(0, 8)}`,
-    AGENT_SHA256: digest,
-  };
-  return script.replaceAll(
-    /@(URL|PIN|PLATFORM|RELEASE|AGENT_SHA256)@/g,
-    (_place, name: keyof typeof values) => quoted(values[name]),
-  );
-}
-
-const sha256 = (data: Buffer | string): string => hash('sha256', data);
-
-const readManifest = (): Promise<string> =>
-  readFile(new URL('../package.json', agentFile()), 'utf8');
-
-function agentFile(): URL {
-  const found = AGENT.find((file) => existsSync(file));
-  if (found !== undefined) return found;
-  throw new TrustMonitorError('not_found', 'the agent has not been bundled', {
-    hint: 'Run `node scripts/build/program.ts`.',
-  });
-}
-
-/** Quotes a shell argument. */
-const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+const sendFile = (reply: FastifyReply, name: string, { path, bytes }: CachedFile): FastifyReply =>
+  reply
+    .type(name.endsWith('gz') ? 'application/gzip' : 'text/javascript; charset=utf-8')
+    .header('content-length', bytes)
+    .header('content-disposition', `attachment; filename="${name}"`)
+    // The name stays the same after an upgrade, and a CDN would keep it by its extension.
+    .header('cache-control', 'no-cache')
+    .send(createReadStream(path));
