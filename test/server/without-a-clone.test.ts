@@ -41,7 +41,7 @@ const onServer = async (...words: string[]) =>
 const { downloads, version } = (await api.call<DownloadsResource>('GET', '/v1/downloads')).body;
 const lineOf = (id: string): string => downloads.find((one) => one.id === id)!.command!;
 const invite = async (region: string) =>
-  (await api.call<JoinTokenResource>('POST', '/v1/agents/join-tokens', { region })).body;
+  (await api.call<JoinTokenResource>('POST', '/v1/join-tokens', { region })).body;
 const whyNot = whyNoNamespaces(['socat', 'curl', 'tofu']);
 
 describe.skipIf(because(whyNot ?? '', whyNot !== null))('on a bare machine', () => {
@@ -78,12 +78,7 @@ describe.skipIf(because(whyNot ?? '', whyNot !== null))('on a bare machine', () 
     expect(await machine.sh('trustmonitor agents', access)).toMatch(/^0 [^]*local-1/);
   });
 
-  test('an agent joins, OpenTofu adds a monitor, and the verifier accepts its outage', async () => {
-    await onServer('regions', 'add', 'office', '--private');
-    const { install } = await invite('office');
-    expect(await machine.sh(install.replace('sudo sh', 'TM_AGENT=office-1 sh'))).toMatch(
-      /^0 ICMP checks need ping[^]*office votes/,
-    );
+  test('OpenTofu adds a region with its agent and a monitor, and the verifier accepts its outage', async () => {
     machine.install('tofu');
     await writeFile(
       join(machine.root, 'root/main.tf'),
@@ -92,15 +87,29 @@ describe.skipIf(because(whyNot ?? '', whyNot !== null))('on a bare machine', () 
            trustmonitor = { source = "terraform.local/trustmonitor/trustmonitor" }
          }
        }
+       resource "trustmonitor_region" "office" {
+         id      = "office"
+         private = true
+       }
+       resource "trustmonitor_join_token" "office" {
+         region = trustmonitor_region.office.id
+       }
+       resource "terraform_data" "machine" {
+         provisioner "local-exec" {
+           command = "(\${replace(trustmonitor_join_token.office.install, "sudo sh", "TM_AGENT=office-1 sh")}) > joined 2>&1"
+         }
+       }
        resource "trustmonitor_monitor" "printer" {
          name     = "Printer"
          url      = "${printer.url}"
-         regions  = ["office"]
+         regions  = [trustmonitor_region.office.id]
          interval = "10s"
        }`,
     );
-    printer.fail('all');
     expect(await machine.sh('tofu init && tofu apply -auto-approve', access)).toMatch(/^0 /);
+    expect(await machine.sh('cat joined')).toMatch(/^0 ICMP checks need ping[^]*office votes/);
+    await onServer('keys', 'vouch');
+    printer.fail('all');
     await until('an incident', async () => (await api.incidents('printer')).data[0]);
     await expect
       .poll(() => machine.sh('trustmonitor evidence printer -o outage.json', access), {
