@@ -2,15 +2,15 @@
 import { execFile } from 'node:child_process';
 import { readdir, stat, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
-import { packTar, type TarSource } from 'modern-tar/fs';
 import { LAUNCHER } from './launcher.ts';
 import { locateInProgram, readVersion } from './program.ts';
+import { writeTar, type TarEntry } from './tar.ts';
 
 type Content = AsyncIterable<Uint8Array>;
 
-const FIXED = { mtime: new Date('2000-01-01T00:00:00Z'), uid: 0, gid: 0, uname: '', gname: '' };
 /** An archive or a .deb has Node.js and PostgreSQL beside these. */
 const PROGRAM_PARTS = ['LICENSE', 'THIRD-PARTY.txt', 'deploy', 'docs', 'packages'];
 const COMMAND = 'packages/cli/bin/trustmonitor.js';
@@ -27,8 +27,8 @@ export async function packCommandLine(): Promise<Content> {
     bin: { trustmonitor: COMMAND, tm: COMMAND },
   };
   return pack([
-    { type: 'content', target: 'package/package.json', content: JSON.stringify(manifest) },
-    { type: 'content', target: 'package/trustmonitor', content: LAUNCHER, mode: 0o755 },
+    { target: 'package/package.json', content: JSON.stringify(manifest) },
+    { target: 'package/trustmonitor', content: LAUNCHER, mode: 0o755 },
     ...(await listInProgram(PROGRAM_PARTS.map((path) => [path, `package/${path}`]))),
   ]);
 }
@@ -49,22 +49,19 @@ export async function packClient(
   return pack(await listFiles(join(scratch, language), `trustmonitor-${language}`));
 }
 
-async function listInProgram(places: readonly (readonly [string, string])[]): Promise<TarSource[]> {
+async function listInProgram(places: readonly (readonly [string, string])[]): Promise<TarEntry[]> {
   const lists = places.map(([path, target]) => listFiles(locateInProgram(path), target));
   return (await Promise.all(lists)).flat();
 }
 
-async function listFiles(source: string, target: string): Promise<TarSource[]> {
-  if ((await stat(source)).isFile()) return [{ type: 'file', source, target }];
+async function listFiles(source: string, target: string): Promise<TarEntry[]> {
+  if ((await stat(source)).isFile()) return [{ source, target }];
   return (await readdir(source, { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
     .toSorted()
-    .map((file) => ({ type: 'file', source: file, target: join(target, relative(source, file)) }));
+    .map((file) => ({ source: file, target: join(target, relative(source, file)) }));
 }
 
-const pack = (sources: readonly TarSource[]): Content =>
-  packTar(
-    sources.map((source) => ({ mode: 0o644, ...source, ...FIXED })),
-    { concurrency: 1 },
-  ).compose(createGzip());
+const pack = (entries: readonly TarEntry[]): Content =>
+  Readable.from(writeTar(entries), { objectMode: false }).compose(createGzip());
