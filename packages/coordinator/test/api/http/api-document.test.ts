@@ -170,6 +170,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /v1/status': () => ({ path: '/v1/status', status: 200 }),
   'GET /v1/system/settings': at('/v1/system/settings'),
   'GET /v1/system': at('/v1/system'),
+  'GET /v1/downloads': at('/v1/downloads'),
   ...(await banSamples(network.sql)),
   'GET /v1/audit': () => ({ path: '/v1/audit', status: 200 }),
   'GET /v1/agents': () => ({ path: '/v1/agents', status: 200 }),
