@@ -122,6 +122,6 @@ test('Node.js of another platform is fetched once, and only with its makers’ c
     /^the server cannot prepare Node.js for darwin-x64.*TM_NODE_MIRROR/,
   );
   expect((await get('/install/node/darwin-x64')).status).toBe(500);
-  expect((await get('/install/node/..%2Fx')).status).toBe(400);
+  expect((await get('/install/node/..%2Fx')).status).toBe(422);
   expect(mirror.requests.filter((name) => name.endsWith('.tar.gz'))).toHaveLength(2);
 });

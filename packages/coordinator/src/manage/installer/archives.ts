@@ -5,6 +5,7 @@ import { join, relative } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
+import { CHUNK_BYTES } from './file-cache.ts';
 import { LAUNCHER } from './launcher.ts';
 import { locateInProgram, readVersion } from './program.ts';
 import { writeTar, type TarEntry } from './tar.ts';
@@ -64,4 +65,6 @@ async function listFiles(source: string, target: string): Promise<TarEntry[]> {
 }
 
 const pack = (entries: readonly TarEntry[]): Content =>
-  Readable.from(writeTar(entries), { objectMode: false }).compose(createGzip());
+  Readable.from(writeTar(entries), { objectMode: false }).compose(
+    createGzip({ chunkSize: CHUNK_BYTES }),
+  );

@@ -17,6 +17,9 @@ export interface CachedFile {
 /** Returns the file's content. `scratch` is an empty folder that is removed afterwards. */
 export type Produce = (scratch: string) => Promise<AsyncIterable<Uint8Array>>;
 
+/** Each chunk is a round trip to the thread pool, which takes long on a busy machine. */
+export const CHUNK_BYTES = 524_288;
+
 const SCRATCH = 'making-';
 const RETRY_AFTER_MS = 30_000;
 /** A younger file or scratch folder may be in use by another server that shares the cache. */
@@ -25,7 +28,8 @@ const ABANDONED_AFTER_MS = 3_600_000;
 /** Its SHA-256, read in chunks. */
 export async function digestFile(path: string): Promise<string> {
   const digest = createHash('sha256');
-  for await (const chunk of createReadStream(path)) digest.update(chunk as Buffer);
+  for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES }))
+    digest.update(chunk as Buffer);
   return digest.digest('hex');
 }
 

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { OutboundError, type Reply } from '@trustmonitor/outbound';
 import { outside } from '../../platform/runtime/outside.ts';
-import type { CachedFile, FileCache } from './file-cache.ts';
+import { CHUNK_BYTES, type CachedFile, type FileCache } from './file-cache.ts';
 import { fetchNpmBuild, NPM_BUILDS, requireChecksum } from './node-builds.ts';
 
 const MAKERS = 'https://nodejs.org/dist';
@@ -16,8 +16,8 @@ const FETCHED_PLATFORMS = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm
 export const OWN_PLATFORM = `${process.platform}-${process.arch}`;
 export const NODE_PLATFORMS: ReadonlySet<string> = new Set([...FETCHED_PLATFORMS, OWN_PLATFORM]);
 
-/** Level 1 leaves 57 MB of 154. The default saves 5 MB more, in three times the CPU time. */
-const GZIP = { level: 1, chunkSize: 65_536 };
+/** Level 1 leaves 57 MB of 154. Higher levels save little more, and take much longer. */
+const GZIP = { level: 1, chunkSize: CHUNK_BYTES };
 const CHECKSUMS_LIMIT_MS = 15_000;
 const ARCHIVE_LIMIT_MS = 900_000;
 const MAX_CHECKSUMS_BYTES = 65_536;
@@ -32,7 +32,7 @@ export function prepareNode(
 ): Promise<CachedFile> {
   return cache.get(`node-${platform}.gz`, process.version, async (scratch) => {
     const program = await findProgram(platform, mirror, scratch);
-    return createReadStream(program).compose(createGzip(GZIP));
+    return createReadStream(program, { highWaterMark: CHUNK_BYTES }).compose(createGzip(GZIP));
   });
 }
 

@@ -1,6 +1,7 @@
 /** Writes regular files as a ustar archive (POSIX.1-2017, pax), with fixed times and owners. */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { CHUNK_BYTES } from './file-cache.ts';
 
 export type TarEntry = { readonly target: string; readonly mode?: number } & (
   | { readonly source: string }
@@ -17,7 +18,8 @@ export async function* writeTar(entries: readonly TarEntry[]): AsyncGenerator<Ui
     const bytes =
       'source' in entry ? (await stat(entry.source)).size : Buffer.byteLength(entry.content);
     yield writeHeader(entry, bytes);
-    yield* 'source' in entry ? createReadStream(entry.source) : [Buffer.from(entry.content)];
+    if ('source' in entry) yield* createReadStream(entry.source, { highWaterMark: CHUNK_BYTES });
+    else yield Buffer.from(entry.content);
     if (bytes % BLOCK_BYTES !== 0) yield Buffer.alloc(BLOCK_BYTES - (bytes % BLOCK_BYTES));
   }
   yield Buffer.alloc(2 * BLOCK_BYTES);
