@@ -2,7 +2,7 @@
 import { command } from './verify.ts';
 import { runProcess } from '../../../platform/run.ts';
 
-/** @public `page` is the verifier for browsers, which `--save-page` writes. */
+/** `page` is the verifier for browsers, which `--save-page` writes. */
 export const runAlone = (version: string, page: string): Promise<void> =>
   runProcess(version, (context) =>
     command(context, 'trustmonitor-verify', () => Promise.resolve(Buffer.from(page))).version(
