@@ -317,7 +317,7 @@ function resultsTo(
     if (!('host' in definition && definition.host === SELF_CHECK_HOST)) metrics?.count(attempts);
     logResults(log, job, attempts);
     if (job.isRepeated === true) repeats.noteResults(job, results);
-    if (job.unrecorded === true) addUnrecorded(results);
+    if (job.unrecorded === true) addUnrecorded(attempts);
     else attest.add(job, results, heldUntil(job, results, performance.now()));
   };
 }

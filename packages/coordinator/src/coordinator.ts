@@ -36,6 +36,7 @@ import { convertStoredData } from './conversions.ts';
 import { openCommon, type Common } from './common.ts';
 import { MailQueue } from './recipients/channels/mail/queue.ts';
 import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
+import { TestRunInbox } from './manage/test-runs/inbox.ts';
 import { serve } from './serve.ts';
 import { CatchUp } from './alerting/catch-up/catch-up.ts';
 import { ApiPorts } from './api/ports.ts';
@@ -157,12 +158,16 @@ async function start(
     leaseTimes,
     listeners: await openListeners(common, config, closing, alerting, newest, () => loop),
   });
+  const testRunInbox = new TestRunInbox(fleet.keepalives.keyRings);
   closing.defer(
     answerKeepalives({
       ...fleet.keepalives,
       onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
       onOverdue: (probes) => loop.offerOverdue(probes),
-      onUnrecordedVotes: (keepalive) => stores.takeVotes(keepalive),
+      onUnrecordedVotes: (keepalive) => {
+        stores.takeVotes(keepalive);
+        testRunInbox.take(keepalive, clock());
+      },
     }),
   );
   await startLoop(closing);
@@ -174,7 +179,7 @@ async function start(
   openDeadMan(common, config, closing, { loop, own }, () => fleet.lastResort.storedSwitch);
 
   // The API starts last, when everything that it serves is ready.
-  const parts = { loop, anomalies, fleet, alerting, borrowed, listening };
+  const parts = { loop, anomalies, fleet, alerting, borrowed, listening, testRunInbox };
   const running = { ...parts, lasting, ports, newest, remoteWrite };
   return { url: await serve(common, config, run, running), own, loop };
 }

@@ -1,5 +1,6 @@
 /** Opens a running coordinator to the outside: its metrics and its API. */
 import { createApi } from './api/app.ts';
+import type { TestRunInbox } from './manage/test-runs/inbox.ts';
 import type { BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import type { Run } from './fleet/clocks/index.ts';
 import type { CoordinatorConfig } from './config.ts';
@@ -27,6 +28,7 @@ interface Running {
   readonly fleet: Fleet;
   readonly alerting: Alerting;
   readonly borrowed: BorrowedPlaces;
+  readonly testRunInbox: TestRunInbox;
   readonly listening: PingAvailability | null;
   readonly lasting: Lasting;
   readonly ports: ApiPorts;
@@ -85,6 +87,7 @@ export async function serve(
     roster,
     drains,
     borrowed,
+    testRunInbox: running.testRunInbox,
     lastResort,
     selfCheck: running.alerting.own?.check ?? null,
     alertsInMemory: running.alerting.stores.alerts,

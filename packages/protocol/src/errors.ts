@@ -87,6 +87,7 @@ export const ERROR_CATALOGUE = {
   'check.overdue': { title: 'A requested check has no result', http: 503 },
   'lease.lost': { title: 'Another coordinator has taken over', http: 503 },
   'api.unreachable': { title: 'The API is unreachable', http: 503 },
+  'preview.unavailable': { title: 'The site did not come up in time', http: 503 },
 
   // Keys, signatures and messages between our own parts
   'key.invalid': { title: 'Not a usable Ed25519 key', http: 500 },

@@ -1,5 +1,6 @@
-/** Votes for a coordinator that cannot store results. They bypass the spool, and are sent once. */
+/** The results of test runs, and votes for a coordinator that cannot store results. They bypass the spool, and are sent once. */
 import {
+  isOneOff,
   MAX_UNRECORDED_VOTES,
   type Keepalive,
   type Result,
@@ -12,7 +13,7 @@ const MAX_CHARS = 128 * 1024;
 
 export type Unrecorded = Pick<Keepalive, 'unrecorded' | 'unrecordedResults'>;
 
-/** Returns a function that takes a job's results. */
+/** Returns a function that takes a job's attempts. Only a test run shows those that were retried. */
 export function collectUnrecorded(send: (votes: Unrecorded) => void) {
   const waiting: Result[] = [];
   let chars = 0;
@@ -22,12 +23,12 @@ export function collectUnrecorded(send: (votes: Unrecorded) => void) {
     if (results.length > 0) send({ unrecorded: results.map(toVote), unrecordedResults: results });
   };
   return (results: readonly Result[]): void => {
-    const last = results.find(({ final }) => final);
-    if (last === undefined) return;
-    if (waiting.length === 0) setTimeout(flush, LINGER_MS);
-    waiting.push(last);
-    chars += JSON.stringify(last).length;
-    if (waiting.length === MAX_UNRECORDED_VOTES || chars >= MAX_CHARS) flush();
+    for (const result of results.filter((one) => one.final || isOneOff(one))) {
+      if (waiting.length === 0) setTimeout(flush, LINGER_MS);
+      waiting.push(result);
+      chars += JSON.stringify(result).length;
+      if (waiting.length === MAX_UNRECORDED_VOTES || chars >= MAX_CHARS) flush();
+    }
   };
 }
 

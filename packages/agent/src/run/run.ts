@@ -109,7 +109,8 @@ export function createRunner(options: RunnerOptions) {
     tracing.record(() => spansOfProbe(job, spanId, results));
     investigations.begin(job, last, results.at(-1));
     // Before the vote, so that the picture is there when the incident is notified.
-    if (last?.capture && results.at(-1)?.outcome === 'down' && job.unrecorded !== true) {
+    const isWanted = job.unrecorded !== true || isOneOff(job);
+    if (last?.capture && results.at(-1)?.outcome === 'down' && isWanted) {
       const capture: Capture = { v: 1, monitor: job.monitor, round: job.round, ...last.capture };
       await options.onCapture?.(capture, job.deadlineAt - performance.now());
     }

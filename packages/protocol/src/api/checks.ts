@@ -55,6 +55,9 @@ export const CheckEvent = Type.Union([
     /** Null for an attempt that is retried. */
     vote: Nullable(Vote),
     result: Result,
+    screenshot: Type.Optional(
+      Type.String({ description: 'What a browser showed at the failure: a JPEG file in base64.' }),
+    ),
   }),
   Strict({ type: Type.Literal('check.silent'), id: Uuid7, region: Slug }),
   Strict({

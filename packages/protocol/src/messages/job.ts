@@ -72,7 +72,7 @@ export const Job = Strict({
   investigate: Type.Optional(Type.Boolean()),
   /** Trace the path even on success, because another region cannot connect. */
   tracePath: Type.Optional(Type.Boolean()),
-  /** The sender cannot store results: vote in a keepalive, and keep nothing. */
+  /** The sender cannot store results, or this is a test run: vote in a keepalive, and keep nothing. */
   unrecorded: Type.Optional(Type.Boolean()),
   /** The newest format of results that the sender reads. Agents of 0.11.0 sign format 1 without it. */
   resultFormat: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000 })),

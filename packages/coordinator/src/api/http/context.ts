@@ -24,6 +24,7 @@ import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Metrics } from '../../publishing/metrics/metrics.ts';
 import type { PingAddresses } from '../../fleet/heartbeats/addresses.ts';
 import type { PingIntake } from '../../fleet/heartbeats/ping-intake.ts';
+import type { TestRunInbox } from '../../manage/test-runs/inbox.ts';
 import type { TokenCache } from '../../manage/sign-in/token-cache.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Database, Pool } from '../../platform/store/database.ts';
@@ -47,6 +48,7 @@ export interface ApiContext extends CalmDeps {
   readonly roster: AgentRoster;
   readonly borrowed: BorrowedPlaces;
   readonly lastResort: Pick<LastResortAssigner, 'agents' | 'machines' | 'storedSwitch' | 'run'>;
+  readonly testRunInbox: TestRunInbox;
   /** Drained agents and regions. Refresh after a change. */
   readonly drains: Pick<DrainPoller, 'look' | 'regions' | 'agents'>;
   readonly keyRings: KeyRings;

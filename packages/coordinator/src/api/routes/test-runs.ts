@@ -17,6 +17,7 @@ import {
   brokerUnreachable,
   type OneOffCheck,
 } from '../../manage/test-runs/run.ts';
+import { TestRunQueue } from '../../manage/test-runs/queue.ts';
 import { outOfReach } from '../http/access/teams.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { listHiddenRegions } from '../../platform/teams/index.ts';
@@ -29,6 +30,7 @@ const KEEPALIVE_MS = 40_000;
 
 export function checkRoutes(app: Router, context: ApiContext): void {
   const running = new Set<{ token: string }>();
+  const queue = new TestRunQueue(context);
 
   endpoints(app, 'checks').post('/v1/checks', {
     scope: 'checks:run',
@@ -68,7 +70,7 @@ export function checkRoutes(app: Router, context: ApiContext): void {
       // JSON allows spaces before a value, but not every reader allows an empty line.
       const keepalive = setInterval(() => stream.write(isSse ? ':\n\n' : ' '), KEEPALIVE_MS);
       void new CheckRun(check, context, emit)
-        .run(abort.signal)
+        .run(queue, abort.signal)
         .catch((error: unknown) => context.log.warn({ err: error }, 'a one-off check was aborted'))
         .finally(() => {
           clearInterval(keepalive);

@@ -4,7 +4,7 @@
  * A capture travels in a separate message, and the vote signs only its digest.
  */
 import { onCapture, type Bus } from '@trustmonitor/bus';
-import { DAY_MS, type Capture } from '@trustmonitor/protocol';
+import { DAY_MS, isOneOff, type Capture } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { deleteCapturesBefore, deleteSurplus, insertCapture } from './captures-table.ts';
@@ -22,6 +22,8 @@ interface IntakeDeps {
 /** Returns a function that unsubscribes. */
 export function takeCaptures({ bus, database, log }: IntakeDeps): () => void {
   const take = async (agent: string, capture: Capture): Promise<boolean> => {
+    // A test run's caller gets it in the stream of results.
+    if (isOneOff(capture)) return true;
     const screenshot =
       capture.screenshot === null ? null : Buffer.from(capture.screenshot, 'base64');
     try {

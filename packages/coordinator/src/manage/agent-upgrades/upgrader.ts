@@ -1,18 +1,13 @@
 /** Carries out an upgrade of the agents (see `upgrade.ts`), and starts one if nobody does. Runs on one coordinator. */
-import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { sendUpgradeRequest, type Bus } from '@trustmonitor/bus';
-import { formatTimestamp, isTrustMonitorError, makeUuid7 } from '@trustmonitor/protocol';
-import {
-  STAGED_MONITOR,
-  isStagedVote,
-} from '../../notifying/self-monitoring/self-check/staged-outage.ts';
+import { formatTimestamp, isTrustMonitorError } from '@trustmonitor/protocol';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
 import { COORDINATOR_VERSION as VERSION } from '../../platform/runtime/version.ts';
 import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
 import { polled } from '../../platform/store/has-rows.ts';
-import { CheckRun } from '../test-runs/run.ts';
+import { askForSignedVote } from './signed-vote.ts';
 import {
   lockUpgrade,
   selectRunningUpgrade,
@@ -27,7 +22,6 @@ import {
   lacksGroup,
   mayStartUnattended,
   planUpgrade,
-  type SeenAgent,
   type Upgrade,
 } from './upgrade.ts';
 import { listSeenAgents, startUpgrade, type UpgradeDeps } from './verbs.ts';
@@ -75,7 +69,7 @@ export class AgentUpgrader extends BackgroundJob<UpgradeDeps & { readonly bus: B
       turn !== null &&
       agent !== undefined &&
       hasLasted(turn, agent) &&
-      (await this.#askForVote(agent));
+      (await askForSignedVote(agent, this.deps, this.stopSignal));
     const next = advance(upgrade, listSeenAgents(this.deps), hasVoted, clock());
     if (next !== upgrade) await this.#store(upgrade, next);
     else if (turn?.next === null) {
@@ -85,20 +79,6 @@ export class AgentUpgrader extends BackgroundJob<UpgradeDeps & { readonly bus: B
       ];
       sendUpgradeRequest(bus, turn.agent, { v: 1, requestedAt, startedAt });
     }
-  }
-
-  /** The self-check's job, for this agent alone: its region may have no monitor that is due. */
-  async #askForVote({ agent, region, group }: SeenAgent): Promise<boolean> {
-    const members = [{ region, group }];
-    const id = makeUuid7(this.deps.clock(), randomBytes(10));
-    const check = { id, definition: STAGED_MONITOR, secrets: {}, members, asked: members };
-    const roster = { chooseAgent: () => agent };
-    let hasVoted = false;
-    await new CheckRun(check, { ...this.deps, roster }, (event) => {
-      hasVoted ||=
-        event.type === 'check.result' && event.agent === agent && isStagedVote(event.result);
-    }).run(AbortSignal.any([this.stopSignal]));
-    return hasVoted;
   }
 
   /** Unless it was cancelled meanwhile. */

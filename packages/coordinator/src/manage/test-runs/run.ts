@@ -1,10 +1,9 @@
 /**
- * Runs a check once from several regions. Signed results are read directly from the bus, whichever
- * coordinator stores them. The quorum counts all members: a silent region abstains. Regions outside
- * the network of a private target leave it, as in rounds.
+ * Runs a check once from several regions, and stores none of its results. The quorum counts all members: a silent
+ * region abstains. Regions outside the network of a private target leave it, as in rounds.
  */
-import { onBatch, sendJob, type Bus } from '@trustmonitor/bus';
-import { checkDigest, isFresh, type OpenedBatch, type OpenedLeaf } from '@trustmonitor/evidence';
+import { onCapture, sendJob, type Bus } from '@trustmonitor/bus';
+import { checkDigest, isFresh } from '@trustmonitor/evidence';
 import {
   fnv1a,
   formatTimestamp,
@@ -16,15 +15,19 @@ import {
   targetOf,
   TrustMonitorError,
   writeJobValues,
+  type Capture,
   type CheckEvent,
   type Job,
   type Member,
+  type Result,
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { decideRound, regionsOutside, requiredOf, type CountedVote } from '@trustmonitor/quorum';
 import { readVote } from '../../core/votes/read-vote.ts';
-import { verifyBatch } from '../../core/votes/verify-batch.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
+import type { Pacer } from '../../core/rounds/pacing/pacer.ts';
+import type { TestRunInbox } from './inbox.ts';
+import type { TestRunQueue } from './queue.ts';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
@@ -37,6 +40,8 @@ const SETTLE_MS = 1_000;
 interface CheckDeps {
   readonly bus: Bus;
   readonly roster: Pick<AgentRoster, 'chooseAgent'>;
+  readonly loop: { readonly monitors: { readonly pacer: Pick<Pacer, 'noteTested'> } };
+  readonly testRunInbox: TestRunInbox;
   readonly keyRings: KeyRings;
   readonly clock: Clock;
 }
@@ -72,40 +77,47 @@ export class CheckRun {
   readonly #deps: CheckDeps;
   readonly #emit: (event: CheckEvent) => void;
   readonly #digest: string;
-  readonly #shard: number;
   readonly #seenAttempts = new Set<string>();
   readonly #votes = new Map<string, CountedVote>();
   readonly #startedAt: number;
-  #done: () => void = () => undefined;
+  /** By agent. */
+  readonly #screenshots = new Map<string, string>();
+  readonly #finished = Promise.withResolvers<void>();
 
   constructor(check: OneOffCheck, deps: CheckDeps, emit: (event: CheckEvent) => void) {
     this.#check = check;
     this.#deps = deps;
     this.#emit = emit;
     this.#digest = checkDigest(check.definition.check);
-    this.#shard = fnv1a(check.id) % SHARD_COUNT;
     this.#startedAt = deps.clock();
   }
 
   /** Resolves when every region has voted, the timeout expires, or `signal` aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { bus, roster } = this.#deps;
-    const { timeoutMs } = this.#check.definition.check;
-    const results = onBatch(bus, this.#shard, (agent, message) => this.#receive(agent, message));
-    const timer = setTimeout(() => this.#done(), timeoutMs + SETTLE_MS);
-    try {
-      this.#emit(this.#started());
-      const finished = new Promise<void>((resolve) => (this.#done = resolve));
-      signal.addEventListener('abort', () => this.#done());
-      for (const job of this.#jobs()) {
-        if (!sendJob(bus, job, roster.chooseAgent(job))) throw brokerUnreachable();
-      }
-      if (!signal.aborted && !this.#isComplete) await finished;
-      this.#close();
-    } finally {
-      clearTimeout(timer);
-      results.unsubscribe();
+  async run(queue: TestRunQueue, signal: AbortSignal): Promise<void> {
+    const { bus, roster, testRunInbox } = this.#deps;
+    const { id, asked, definition } = this.#check;
+    signal.addEventListener('abort', () => this.#finished.resolve());
+    this.#emit(this.#started());
+    using browser = await queue.holdBrowser(definition.check);
+    using _results = testRunInbox.listen(id, (result) => this.#take(result));
+    using _screenshots = browser && this.#collectScreenshots();
+    for await (const { region } of queue.pace(definition.check, asked, signal)) {
+      const job = this.#createJob(region);
+      if (!sendJob(bus, job, roster.chooseAgent(job))) throw brokerUnreachable();
     }
+    using _timer = setTimeout(this.#finished.resolve, definition.check.timeoutMs + SETTLE_MS);
+    if (!signal.aborted && !this.#isComplete) await this.#finished.promise;
+    this.#close();
+  }
+
+  /** An agent sends its screenshot before its vote. The intake of screenshots answers it. */
+  #collectScreenshots(): Disposable {
+    const take = (agent: string, { round, screenshot }: Capture): Promise<boolean> => {
+      if (round === this.#check.id && screenshot !== null) this.#screenshots.set(agent, screenshot);
+      return Promise.resolve(false);
+    };
+    const captures = onCapture(this.#deps.bus, take, () => undefined);
+    return { [Symbol.dispose]: () => captures.unsubscribe() };
   }
 
   get #isComplete(): boolean {
@@ -130,18 +142,21 @@ export class CheckRun {
     };
   }
 
-  #jobs(): Job[] {
-    const { id, definition, asked, secrets, listsFields } = this.#check;
+  #createJob(region: string): Job {
+    const { id, definition, secrets, listsFields } = this.#check;
     const { warn, lenient } = definition;
-    return asked.map(({ region }) => ({
+    return {
       v: 1,
       network: this.#deps.keyRings.ring.network,
       round: id,
       monitor: ONE_OFF,
       region,
-      shard: this.#shard,
+      shard: fnv1a(id) % SHARD_COUNT,
       phase: 'verify',
-      issuedAt: formatTimestamp(this.#startedAt),
+      // In a busy agent, the checks that confirm an outage go first.
+      routine: true,
+      unrecorded: true,
+      issuedAt: formatTimestamp(this.#deps.clock()),
       expiresInMs: definition.check.timeoutMs,
       check: { digest: this.#digest, definition: definition.check },
       secrets,
@@ -150,40 +165,28 @@ export class CheckRun {
       ...(listsFields && { listsFields }),
       ...(lenient && { lenient }),
       resultFormat: RESULT_FORMAT,
-    }));
+    };
   }
 
-  #receive(agent: string, message: Uint8Array): void {
-    // Most batches are unrelated, and a search is cheaper than verification.
-    if (!Buffer.from(message.buffer, message.byteOffset, message.length).includes(this.#check.id)) {
-      return;
-    }
-    const arrivedAtMs = this.#deps.clock();
-    const intake = verifyBatch(
-      { agent, message, shard: this.#shard, arrivedAtMs },
-      this.#deps.keyRings.ring,
-    );
-    if (!intake.accepted) return;
-    for (const leaf of intake.opened.leaves) this.#take(leaf, intake.opened, arrivedAtMs);
-    if (this.#isComplete) this.#done();
-  }
-
-  #take({ result }: OpenedLeaf, { batch }: OpenedBatch, arrivedAtMs: number): void {
+  #take(result: Result): void {
     const { id, asked, definition } = this.#check;
     const { region, agent, attempt } = result;
-    if (result.round !== id || result.monitor !== ONE_OFF || result.check !== this.#digest) return;
+    if (result.check !== this.#digest) return;
     if (!asked.some((member) => member.region === region)) return;
     if (this.#votes.has(region) || this.#seenAttempts.has(`${agent}/${attempt}`)) return;
     this.#seenAttempts.add(`${agent}/${attempt}`);
     // As in rounds, a result with a skewed clock does not count.
-    const clocks = [result.startedAt, batch.sealedAt].map(parseTimestamp);
-    const fresh = clocks.every((at) => isFresh(at, this.#startedAt, arrivedAtMs));
+    const fresh = isFresh(parseTimestamp(result.startedAt), this.#startedAt, this.#deps.clock());
     const vote = !result.final ? null : fresh ? result.outcome : 'abstain';
     if (vote !== null) {
       const { partly: _, ...cast } = readVote(result, definition.check);
       this.#votes.set(region, fresh ? cast : { region, agent, vote, slow: false });
     }
-    this.#emit({ type: 'check.result', id, region, agent, vote, result });
+    this.#deps.loop.monitors.pacer.noteTested(definition.check, result);
+    const screenshot = result.final ? this.#screenshots.get(agent) : undefined;
+    const event = { type: 'check.result', id, region, agent, vote, result } as const;
+    this.#emit({ ...event, ...(screenshot !== undefined && { screenshot }) });
+    if (this.#isComplete) this.#finished.resolve();
   }
 
   #close(): void {

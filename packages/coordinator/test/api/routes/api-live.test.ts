@@ -144,15 +144,12 @@ describe('a one-off check', () => {
     expect(answer.text).toMatch(/event: check\.verdict\ndata: \{.*"verdict":"up"/);
   });
 
-  test('stores its signed results, but creates no vote or round', async () => {
+  test('stores no result, round or incident', async () => {
     network.voteAll(ONE_OFF, 'down');
-    const [started] = steps(await check());
-    const id = (started as { id: string }).id;
-    await until(
-      'results to be stored',
-      async () => (await sql.count('result', 'round = $1', [id])) === 3,
-    );
-    expect(await sql.count('result', 'round = $1 and counted', [id])).toBe(0);
+    const events = steps(await check());
+    expect(last(events)).toMatchObject({ verdict: 'down' });
+    await network.stored();
+    expect(await sql.count('result', 'round = $1', [last(events).id])).toBe(0);
     expect(await sql.count('round', 'monitor = $1', [ONE_OFF])).toBe(0);
     expect(await sql.count('incident', 'monitor = $1', [ONE_OFF])).toBe(0);
     const stolen = await api.call('POST', '/v1/monitors', { body: quick(ONE_OFF) });
@@ -211,10 +208,14 @@ describe('a one-off check', () => {
     // A check keeps its slot while it waits to be audited.
     const release = await sql.hold('lock table audit in share mode');
     let settled = 0;
-    const checks = Array.from({ length: 6 }, () => check().finally(() => (settled += 1)));
+    const checks = Array.from({ length: 18 }, () => check().finally(() => (settled += 1)));
     await until('two refusals', () => settled >= 2).finally(release);
     const answers = await Promise.all(checks);
-    expect(answers.map(({ status }) => status).toSorted()).toEqual([200, 200, 200, 200, 429, 429]);
+    expect(answers.map(({ status }) => status).toSorted()).toEqual([
+      ...Array<number>(16).fill(200),
+      429,
+      429,
+    ]);
     expect((await check()).status).toBe(200);
   });
 });

@@ -1,6 +1,7 @@
 /** Which server a check goes to, and how many requests it makes there. */
 import { isIP } from 'node:net';
 import {
+  checkKindOf,
   readSignedType,
   serviceEndpointsOf,
   type CheckDefinition,
@@ -21,6 +22,16 @@ export function readEndpoint(check: CheckDefinition): Endpoint | null {
   const port = 'port' in check ? check.port : serviceEndpointsOf(check)[0]?.port;
   return { host, port: port === 80 || port === 443 ? '' : `${port ?? readSignedType(check)}` };
 }
+
+/** Also for a check of several steps, which begins at this one. */
+export function readFirstEndpoint(check: CheckDefinition): Endpoint | null {
+  const url = URL.parse(checkKindOf(check).urlsOf?.(check)[0] ?? '');
+  return url === null
+    ? readEndpoint(check)
+    : { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port };
+}
+
+export const nameEndpoint = ({ host, port }: Endpoint): string => `${host} ${port}`;
 
 export const isAddress = ({ host }: Endpoint): boolean => isIP(host) !== 0;
 

@@ -2,7 +2,7 @@
 import { decodeType, type Monitor } from '@trustmonitor/protocol';
 import { confirmsChange, type MonitorState } from '@trustmonitor/quorum';
 import { isTick, nextTick } from '../schedule.ts';
-import type { Endpoint } from './endpoint.ts';
+import { nameEndpoint, type Endpoint } from './endpoint.ts';
 import type { Gate } from './gate.ts';
 import type { Server } from './server.ts';
 
@@ -84,7 +84,7 @@ export function createPaced(
   return {
     id,
     endpoint,
-    name: `${endpoint.host} ${endpoint.port}`,
+    name: nameEndpoint(endpoint),
     isHttp: ['http', 'journey'].includes(decodeType(check)),
     server: null,
     checksPerSecond: 1_000 / intervalMs,
@@ -165,3 +165,6 @@ export function placeOf(
   if (rank !== RANKS.extra) return rank * RANK_SPAN + sinceMs;
   return rank * RANK_SPAN + (incident === null ? RANK_SPAN - tickAt : 0);
 }
+
+/** Whether the round at this place of a queue confirms a change, or was asked for. */
+export const isUrgentPlace = (place: number): boolean => place < RANKS.scheduled * RANK_SPAN;

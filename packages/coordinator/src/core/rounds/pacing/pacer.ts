@@ -15,13 +15,28 @@
  * An open round never waits, so each probe has its whole timeout. Extra rounds come in thousands after an import or a
  * pause, so they first pass a gate that protects the agents.
  */
-import { isProbed, uuid7Time, type Monitor, type Result, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  checkKindOf,
+  isProbed,
+  uuid7Time,
+  type CheckDefinition,
+  type Monitor,
+  type Result,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import { TimerHeap } from '../timer-heap.ts';
-import { countRequests, isAddress, readAddress, readEndpoint } from './endpoint.ts';
+import {
+  countRequests,
+  isAddress,
+  nameEndpoint,
+  readAddress,
+  readEndpoint,
+  readFirstEndpoint,
+} from './endpoint.ts';
 import { ExtraGate, type Demand, type Gate } from './gate.ts';
 import { isRefused, learn } from './learn.ts';
-import { isForgotten } from './limit.ts';
+import { GENTLE_PER_SECOND, isForgotten } from './limit.ts';
 import { describeLimited, type LimitedMonitor } from './limited-monitor.ts';
 import {
   beginWait,
@@ -29,6 +44,7 @@ import {
   estimateRequests,
   hasOpenRefusal,
   isBelievedToFail,
+  isUrgentPlace,
   noteState,
   ON_TIME_MS,
   placeOf,
@@ -45,6 +61,8 @@ import { findExtraRate, Server, UnknownServer, type Surroundings } from './serve
 const AGENTS = { perSecond: 100, allWithinSeconds: 5 };
 /** A scheduled round waits no longer for the other names that are not resolved. */
 const UNKNOWN_PATIENCE_MS = 5_000;
+/** A test run waits no longer for scheduled rounds, of which a limited server may always have some queued. */
+const TEST_PATIENCE_MS = 1_000;
 /** Addresses of names that no monitor has any more are dropped once there are this many. */
 const MOST_UNUSED_NAMES = 1_000;
 
@@ -256,6 +274,29 @@ export class Pacer {
     monitor.wait = null;
     const isAwaited = mayPage && server?.failures.awaitsPass === true;
     return { waitedMs, isSparing, isAlone, isCrowded, isAwaited, apartMs };
+  }
+
+  /** Whether one region may test the check now. It has asked for `waitedMs`, and is in no queue. */
+  admitTest(check: CheckDefinition, waitedMs: number, nowMs: number): boolean {
+    const endpoint = readFirstEndpoint(check);
+    if (endpoint === null) return true;
+    const name = nameEndpoint(endpoint);
+    const key = this.#lastSeen.get(name) ?? (isAddress(endpoint) ? name : undefined);
+    // A new name, such as a preview's, may lead to a server with a limit.
+    if (key === undefined)
+      return this.#around.limits.size === 0 || waitedMs >= 1_000 / GENTLE_PER_SECOND;
+    const server = this.#servers.get(key);
+    if (server === undefined) return true;
+    if (isUrgentPlace(server.first?.place ?? Infinity)) return false;
+    const requests = checkKindOf(check).requestsOf?.(check).length ?? 1;
+    return server.admitTest(requests, waitedMs >= TEST_PATIENCE_MS, nowMs);
+  }
+
+  /** Learns from a test run where a new name leads. */
+  noteTested(check: CheckDefinition, result: Result): void {
+    const [endpoint, address] = [readEndpoint(check), readAddress(result)];
+    if (endpoint !== null && address !== undefined)
+      this.#lastSeen.getOrInsert(nameEndpoint(endpoint), `${address} ${endpoint.port}`);
   }
 
   /** Monitors at the head of their queues, which should ask to be admitted again. */

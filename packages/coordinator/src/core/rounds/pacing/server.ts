@@ -5,6 +5,8 @@
  *     it has either (`limit.ts`)                 every round waits for its requests at that rate
  *     several fail, and none passes              the rounds that may page do not wait for its limit
  *
+ * Test runs get half of its rate at most, and make the rounds that follow them crowded.
+ *
  * A round that must come alone waits for a silence: a second for each of its requests, and one more. A limit of one
  * request a second then has room for it. Once several have failed in spite of that, sites are failing here, and the
  * silence is only what the server is known to need.
@@ -72,6 +74,7 @@ export class Server extends ExtraGate {
   readonly #unknown: UnknownServer;
   readonly #rate = new Spacing();
   readonly #silence = new Spacing();
+  #testedAtMs = -Infinity;
   /** The round that has come alone, while its answer is awaited. */
   #alone: { readonly id: string; readonly untilMs: number } | null = null;
   /** See `Refusal`. */
@@ -113,7 +116,7 @@ export class Server extends ExtraGate {
   isCrowded(requests: number, nowMs: number): boolean {
     // Other coordinators may have sent some just now.
     const lastMs = this.#around.share() < 1 ? nowMs : this.#silence.lastMs;
-    const ownMs = this.monitors > 1 ? lastMs : -Infinity;
+    const ownMs = Math.max(this.monitors > 1 ? lastMs : -Infinity, this.#testedAtMs);
     return !this.#isDown && nowMs - Math.max(ownMs, this.#unknown.sentAtMs) < silenceMs(requests);
   }
 
@@ -179,6 +182,23 @@ export class Server extends ExtraGate {
     const costMs = (requests * 1_000) / this.readRate(nowMs, mayPage);
     if (costMs > 0) this.#rate.lastMs = Math.max(this.#rate.lastMs, nowMs) + costMs;
     if (this.#hasRefused || !this.failures.hasFailedAlone(nowMs)) this.#silence.lastMs = nowMs;
+  }
+
+  /** Whether a test run may send these requests now. One that `isOverdue` goes before the rounds that wait. */
+  admitTest(requests: number, isOverdue: boolean, nowMs: number): boolean {
+    this.#followClock(nowMs);
+    const costMs = (requests * 1_000) / Math.min(this.readLimit(nowMs), this.readRate(nowMs));
+    const opensAtMs = Math.max(
+      this.#alone?.untilMs ?? -Infinity,
+      this.#asked?.any ?? -Infinity,
+      this.#testedAtMs + 2 * costMs,
+      isOverdue || costMs === 0 ? -Infinity : this.#rate.lastMs + costMs,
+    );
+    if (opensAtMs > nowMs || (costMs > 0 && this.first !== undefined && !isOverdue)) return false;
+    if (costMs > 0) this.#rate.lastMs = Math.max(this.#rate.lastMs + costMs, nowMs);
+    this.#testedAtMs = nowMs;
+    this.#silence.lastMs = nowMs;
+    return true;
   }
 
   noteWait(nowMs: number): void {
@@ -254,6 +274,7 @@ export class Server extends ExtraGate {
   #followClock(nowMs: number): void {
     this.#rate.lastMs = Math.min(this.#rate.lastMs, nowMs + LONGEST_HOLD_MS);
     this.#silence.lastMs = Math.min(this.#silence.lastMs, nowMs);
+    this.#testedAtMs = Math.min(this.#testedAtMs, nowMs);
     this.#unknown.sentAtMs = Math.min(this.#unknown.sentAtMs, nowMs);
     this.explainedAtMs = Math.min(this.explainedAtMs, nowMs);
     this.failures.followClock(nowMs);

@@ -37,6 +37,21 @@ const UNFIT = new Set(['agent_overloaded', 'agent_offline', 'job_expired', 'inte
 export const isStagedVote = ({ final, failure }: Pick<Result, 'final' | 'failure'>): boolean =>
   final && failure !== null && !UNFIT.has(failure.class);
 
+export const createStagedJob = (
+  address: Pick<Job, 'network' | 'shard' | 'round' | 'region' | 'coordinator'>,
+  nowMs: number,
+): Job => ({
+  v: 1,
+  ...address,
+  monitor: ONE_OFF,
+  phase: 'verify',
+  issuedAt: formatTimestamp(nowMs),
+  expiresInMs: CHECK.timeoutMs,
+  check: { digest: DIGEST, definition: CHECK },
+  secrets: {},
+  resultFormat: RESULT_FORMAT,
+});
+
 type Sample = Pick<Monitor, 'check' | 'regions' | 'policy'>;
 
 export class StagedOutage {
@@ -70,19 +85,8 @@ export class StagedOutage {
   }
 
   jobs(sender: Pick<Job, 'network' | 'shard'> & { coordinator: string }, nowMs: number): Job[] {
-    return this.missing.map((region) => ({
-      v: 1,
-      ...sender,
-      round: this.#round,
-      monitor: ONE_OFF,
-      region,
-      phase: 'verify',
-      issuedAt: formatTimestamp(nowMs),
-      expiresInMs: CHECK.timeoutMs,
-      check: { digest: DIGEST, definition: CHECK },
-      secrets: {},
-      resultFormat: RESULT_FORMAT,
-    }));
+    const round = this.#round;
+    return this.missing.map((region) => createStagedJob({ ...sender, round, region }, nowMs));
   }
 
   /** Takes a verified result. False if it is no vote on this outage. */
