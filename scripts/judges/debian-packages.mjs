@@ -53,6 +53,7 @@ export const JUDGES = {
   prometheus: 'promtool',
   'prometheus-alertmanager': 'prometheus-alertmanager',
   python3: 'python3',
+  'python3-junitparser': '../share/doc/python3-junitparser',
   'python3-pymongo': '../share/doc/python3-pymongo',
   'python3-recurring-ical-events': '../share/doc/python3-recurring-ical-events',
   'python3-websocket': 'wsdump',

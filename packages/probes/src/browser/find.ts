@@ -98,7 +98,8 @@ async function isolate(
   }
   const folder = dirname(program);
   const paths = [...runner.slice(0, 1), bwrap, PACKAGE, ...playwrightFolder(), folder];
-  if (wouldShow(realpathSync(hidden), paths)) {
+  // `check --local` may have no data folder.
+  if (existsSync(hidden) && wouldShow(realpathSync(hidden), paths)) {
     return {
       missing: 'The browser would see the agent’s keys: move TM_DATA_DIR away from programs.',
     };

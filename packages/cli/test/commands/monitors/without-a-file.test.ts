@@ -53,8 +53,8 @@ test('a file is checked whole, and fails if one monitor does', async () => {
   const channels = ['slack', 'webhook'].map((type) => ({ id: type, type, url: '${UNSET}' }));
   await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', channels, monitors }));
   const { code, stdout, stderr } = await tm(['check', '--file', file, '--local']);
-  expect([code, stdout.match(/^\w+(?=:)/gm)], stderr).toEqual([EXIT.failed, ['down', 'up']]);
-  expect(stdout).toMatch(/^closed\nlocal +down[^]*\nopen\nlocal +up/);
+  expect(code, stderr).toBe(EXIT.failed);
+  expect(stdout).toContain('1 of 2 failed: closed; 1 passed');
   expect(stderr).toContain('not probed: job');
   expect((await tm(['check', '--file', file, '--local', 'open'])).code).toBe(EXIT.ok);
 });

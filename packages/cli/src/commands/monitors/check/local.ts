@@ -10,12 +10,10 @@ import {
   withValuesInVote,
   type Attempt,
 } from '@trustmonitor/probes';
-import { validateMonitor } from '@trustmonitor/probes/validate';
 import {
   formatTimestamp,
   isPartlyUp,
   makeUuid7,
-  monitorInputParser,
   ONE_OFF,
   readJobValues,
   targetOf,
@@ -28,6 +26,7 @@ import {
   type Secrets,
 } from '@trustmonitor/protocol';
 import type { Settings } from '@trustmonitor/cli-base/settings';
+import { completeCheck, type Checker } from './suite/plan.ts';
 
 const HERE = 'local';
 const BROWSER_LIMITS = { concurrency: 1, memoryBytes: 2 ** 30 };
@@ -35,12 +34,22 @@ const BROWSER_LIMITS = { concurrency: 1, memoryBytes: 2 ** 30 };
 const SLACK_MS = 60_000;
 const VERDICT_OF_VOTE = { up: 'up', down: 'down', abstain: 'unknown' } as const;
 
-export async function* checkLocally(
+/** Its browser starts with the first check that needs one, and serves the others too. */
+export function openLocal(settings: Settings): Checker {
+  let browsers: Promise<Browsers> | undefined;
+  const findBrowsers = () => (browsers ??= openBrowsers(settings));
+  return {
+    check: (body) => checkLocally(body, settings, findBrowsers),
+    close: async () => (await browsers?.catch(() => undefined))?.close(),
+  };
+}
+
+async function* checkLocally(
   body: CheckInput,
   settings: Settings,
+  findBrowsers: () => Promise<Browsers>,
 ): AsyncGenerator<CheckEvent> {
-  const input = { ...body, id: ONE_OFF, name: 'One-off check', interval: '1d' };
-  const { monitor, secrets } = validateMonitor(monitorInputParser.parse(input, 'the check'), {});
+  const { monitor, secrets } = completeCheck(body);
   const [{ check }, id] = [monitor, makeUuid7(Date.now(), randomBytes(10))];
   const stamp = () => ({ id, at: formatTimestamp(Date.now()), required: 1 });
   const members = [{ region: HERE, group: HERE }];
@@ -51,7 +60,8 @@ export async function* checkLocally(
     members,
     timeoutMs: check.timeoutMs,
   };
-  const attempts = await probe(monitor, secrets, settings);
+  const browsers = check.type === 'browser' ? await findBrowsers() : undefined;
+  const attempts = await probe(monitor, secrets, settings, browsers);
   for (const [i, attempt] of attempts.entries()) {
     const final = i === attempts.length - 1;
     const result = toResult(withValuesInVote(attempt), {
@@ -61,6 +71,7 @@ export async function* checkLocally(
       final,
     });
     const { outcome } = result;
+    const screenshot = final && outcome === 'down' ? attempt.capture?.screenshot : null;
     yield {
       type: 'check.result',
       id,
@@ -68,6 +79,7 @@ export async function* checkLocally(
       agent: HERE,
       vote: final ? outcome : null,
       result,
+      ...(screenshot && { screenshot }),
     };
     if (!final) continue;
     const ofWhole =
@@ -85,28 +97,28 @@ export async function* checkLocally(
   }
 }
 
-async function probe(monitor: Monitor, secrets: Secrets, settings: Settings): Promise<Attempt[]> {
+function probe(
+  monitor: Monitor,
+  secrets: Secrets,
+  settings: Settings,
+  browsers: Browsers | undefined,
+): Promise<Attempt[]> {
   const { check, warn = [], lenient } = monitor;
-  const browsers = check.type === 'browser' ? await openBrowsers(settings) : undefined;
   // Now, so that reading them is no part of the response time.
   trustMachineAuthorities();
-  try {
-    return await runCheck(check, {
-      deadlineAt: performance.now() + check.timeoutMs + SLACK_MS,
-      signal: new AbortController().signal,
-      // Like curl, it reaches whatever its user can.
-      guard: { refusal: () => null },
-      userAgent: `TrustMonitor/${settings.version.replace(/\+.*/, '')} (region ${HERE})`,
-      containerSockets: settings.environment['TM_CONTAINER_SOCKETS']?.split(',') ?? [],
-      secrets,
-      warn,
-      values: readJobValues(writeJobValues(monitor)),
-      lenient,
-      ...(browsers && { browsers }),
-    });
-  } finally {
-    browsers?.close();
-  }
+  return runCheck(check, {
+    deadlineAt: performance.now() + check.timeoutMs + SLACK_MS,
+    signal: new AbortController().signal,
+    // Like curl, it reaches whatever its user can.
+    guard: { refusal: () => null },
+    userAgent: `TrustMonitor/${settings.version.replace(/\+.*/, '')} (region ${HERE})`,
+    containerSockets: settings.environment['TM_CONTAINER_SOCKETS']?.split(',') ?? [],
+    secrets,
+    warn,
+    values: readJobValues(writeJobValues(monitor)),
+    lenient,
+    ...(browsers && { browsers }),
+  });
 }
 
 async function openBrowsers({ environment, dataDirectory }: Settings): Promise<Browsers> {

@@ -8,6 +8,7 @@ import {
   warningsOf,
   wasAgentBusy,
   type CheckEvent,
+  type CheckInput,
   type Phases,
   type Result,
   type RuledValue,
@@ -25,7 +26,7 @@ type Started = Extract<CheckEvent, { type: 'check.started' }>;
 type Reported = Extract<CheckEvent, { type: 'check.result' }>;
 type Verdict = Extract<CheckEvent, { type: 'check.verdict' }>;
 
-const ALLOW_TARGET =
+export const ALLOW_TARGET =
   'To allow a private address, add it to TM_ALLOW_TARGETS of the agent, and restart it.';
 
 export class CheckPrinter {
@@ -36,8 +37,12 @@ export class CheckPrinter {
   /** The final result of each region. */
   readonly #reported: Reported[] = [];
 
-  constructor(paint: Paint, hasTiming: boolean, values: readonly RuledValue[] = []) {
-    this.#values = values;
+  constructor(paint: Paint, hasTiming: boolean, values: CheckInput['values'] = {}) {
+    this.#values = Object.entries(values).map(([name, written]) => {
+      const { changes, ...rest } =
+        typeof written === 'string' ? { from: written, changes: undefined } : written;
+      return { name, ...rest, ...(changes === 'warn' && { changes }) };
+    });
     this.#paint = paint;
     this.#hasTiming = hasTiming;
   }

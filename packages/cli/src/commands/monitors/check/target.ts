@@ -1,21 +1,15 @@
 /** Turns command-line arguments into the check to run. */
 import {
   CHECK_KINDS,
-  checkKindOf,
   connectionAdviceFor,
   DEFAULT_CHECK_TYPE,
   maskAddress,
   matchRegions,
-  monitorIdOf,
   serviceTypeOf,
-  testRunOf,
   type CheckInput,
   TrustMonitorError,
   type Member,
 } from '@trustmonitor/protocol';
-import { type Context } from '@trustmonitor/cli-base/context';
-import { loadOrReport } from '@trustmonitor/cli-base/monitors-file/send';
-import { findNamed } from '../../../platform/names/match.ts';
 
 const EXAMPLES =
   'https://shop.example/, tcp://db.example:5432, tls://shop.example, dns://shop.example';
@@ -77,44 +71,4 @@ export function requireRegions(filters: readonly RegionFilter[], members: readon
     where: '--from',
     hint: '`trustmonitor regions` lists the available regions',
   });
-}
-
-export interface ListedCheck {
-  readonly body: CheckInput;
-  /** The monitor's id, when a whole file is checked. */
-  readonly heading?: string;
-}
-
-/** Turns monitors of a file into one-off checks: the one with the `id`, or else all that an agent would run. */
-export async function checksFrom(
-  path: string,
-  { id, takesAll }: { readonly id: string | undefined; readonly takesAll: boolean },
-  context: Context,
-): Promise<ListedCheck[]> {
-  const { monitors, defaults } = (await loadOrReport(path, context, { select: () => true })).body;
-  const named = monitors.map((monitor) => ({
-    id: monitorIdOf(monitor),
-    name: monitor.name,
-    monitor,
-  }));
-  const probed = named.filter(
-    ({ monitor }) => monitor.enabled !== false && !checkKindOf(monitor).isPushed,
-  );
-  if (takesAll && id === undefined && probed.length > 0) {
-    const others = named.filter((one) => !probed.includes(one)).map((one) => one.id);
-    if (others.length > 0)
-      context.terminal.say(`Left out, as paused or not probed: ${others.join(', ')}`);
-    return probed.map((one) => ({ body: testRunOf(one.monitor, defaults), heading: one.id }));
-  }
-  const found = id === undefined ? named : [findNamed(named, id, 'monitor') ?? []].flat();
-  const [first, second] = found;
-  if (first === undefined || second !== undefined) {
-    const what =
-      id === undefined ? `${path} has ${named.length} monitors` : `no monitor ${id} in ${path}`;
-    throw new TrustMonitorError('input.malformed', what, {
-      where: path,
-      hint: `name one of them: ${named.map((one) => one.id).join(', ')}`,
-    });
-  }
-  return [{ body: testRunOf(first.monitor, defaults) }];
 }
