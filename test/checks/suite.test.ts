@@ -62,7 +62,6 @@ test.each([
   showLogsOnFailure(network, REGIONS);
   const { url, seen } = await openSite();
   const { code, output, ms } = await check(await writeMonitors(listPages(url)), args);
-  console.log(`MEASURED ${_where} ${ms}`);
   expect([code, output]).toEqual([0, expect.stringContaining('200 of 200 passed')]);
   expect(seen).toHaveLength(requests);
   expect(ms).toBeLessThan(promisedMs(limitMs));
@@ -72,7 +71,7 @@ test.each([
 test('an outage is confirmed while a suite holds all its slots at the same server', async () => {
   const outages = new TriggeredOutages(network);
   const held: (() => void)[] = [];
-  const full = Promise.withResolvers<void>();
+  const full: PromiseWithResolvers<void> = Promise.withResolvers();
   let [isDown, isHolding] = [false, true];
   const { url } = await openSite((request, response) => {
     if (request.url === '/live') response.writeHead(isDown ? 500 : 200).end();

@@ -1,15 +1,17 @@
 /** The composition root. `start` follows the data flow from top to bottom. */
 import { hostname } from 'node:os';
+import type { Keepalive } from '@trustmonitor/protocol';
 import { openTracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
 import { NetworkTime, runAcrossSteps, type Run } from './fleet/clocks/index.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { answerKeepalives } from './core/agents/keepalives.ts';
+import type { DecisionLoop } from './core/loop/decision-loop.ts';
 import type { Decisions } from './core/rounds/decisions.ts';
 import type { ReceivedBatch } from './core/votes/verify-batch.ts';
 import { KeyRingRenewer } from './fleet/regions/renew-key-ring.ts';
 import { openAlerting, openDeadMan, type Alerting, type Lasting } from './alerting-wiring.ts';
-import { openFleet, openVoters } from './fleet-wiring.ts';
+import { openFleet, openVoters, type Fleet } from './fleet-wiring.ts';
 import { wireLoop, type LoopListeners, type WiredLoop } from './loop-wiring.ts';
 import { launch } from './foundations.ts';
 import { LeaderTasks } from './platform/leases/leader-tasks.ts';
@@ -158,18 +160,7 @@ async function start(
     leaseTimes,
     listeners: await openListeners(common, config, closing, alerting, newest, () => loop),
   });
-  const testRunInbox = new TestRunInbox(fleet.keepalives.keyRings);
-  closing.defer(
-    answerKeepalives({
-      ...fleet.keepalives,
-      onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
-      onOverdue: (probes) => loop.offerOverdue(probes),
-      onUnrecordedVotes: (keepalive) => {
-        stores.takeVotes(keepalive);
-        testRunInbox.take(keepalive, clock());
-      },
-    }),
-  );
+  const testRunInbox = listenToAgents(fleet, { loop, stores }, closing);
   await startLoop(closing);
   const rolling = { database, thread, retention, calm, ownedShards: () => loop.ownedShards };
   await launch(new Roller({ ...rolling, lagMs, clock, settled, log }), closing);
@@ -182,6 +173,27 @@ async function start(
   const parts = { loop, anomalies, fleet, alerting, borrowed, listening, testRunInbox };
   const running = { ...parts, lasting, ports, newest, remoteWrite };
   return { url: await serve(common, config, run, running), own, loop };
+}
+
+/** Answers keepalives, and hands on what they carry. */
+function listenToAgents(
+  { keepalives }: Fleet,
+  { loop, stores }: { loop: DecisionLoop; stores: { takeVotes(keepalive: Keepalive): void } },
+  closing: Run['closing'],
+): TestRunInbox {
+  const testRunInbox = new TestRunInbox(keepalives.keyRings);
+  closing.defer(
+    answerKeepalives({
+      ...keepalives,
+      onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
+      onOverdue: (probes) => loop.offerOverdue(probes),
+      onUnrecordedVotes: (keepalive) => {
+        stores.takeVotes(keepalive);
+        testRunInbox.take(keepalive, keepalives.clock());
+      },
+    }),
+  );
+  return testRunInbox;
 }
 
 /** Who follows the loop's decisions. */

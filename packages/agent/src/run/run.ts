@@ -109,8 +109,7 @@ export function createRunner(options: RunnerOptions) {
     tracing.record(() => spansOfProbe(job, spanId, results));
     investigations.begin(job, last, results.at(-1));
     // Before the vote, so that the picture is there when the incident is notified.
-    const isWanted = job.unrecorded !== true || isOneOff(job);
-    if (last?.capture && results.at(-1)?.outcome === 'down' && isWanted) {
+    if (last?.capture && results.at(-1)?.outcome === 'down' && wantsCapture(job)) {
       const capture: Capture = { v: 1, monitor: job.monitor, round: job.round, ...last.capture };
       await options.onCapture?.(capture, job.deadlineAt - performance.now());
     }
@@ -133,6 +132,8 @@ export function createRunner(options: RunnerOptions) {
     },
   };
 }
+
+const wantsCapture = (job: AdmittedJob): boolean => job.unrecorded !== true || isOneOff(job);
 
 /** What is the same for all of an agent's probes. */
 function contextOf({

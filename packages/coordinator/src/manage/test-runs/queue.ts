@@ -46,7 +46,7 @@ export class TestRunQueue {
 
   async #join(lane: string): Promise<Disposable> {
     const before = this.#lanes.get(lane);
-    const { promise, resolve } = Promise.withResolvers<void>();
+    const { promise, resolve }: PromiseWithResolvers<void> = Promise.withResolvers();
     this.#lanes.set(lane, promise);
     await before;
     return {

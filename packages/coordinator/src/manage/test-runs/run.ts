@@ -82,7 +82,7 @@ export class CheckRun {
   readonly #startedAt: number;
   /** By agent. */
   readonly #screenshots = new Map<string, string>();
-  readonly #finished = Promise.withResolvers<void>();
+  readonly #finished: PromiseWithResolvers<void> = Promise.withResolvers();
 
   constructor(check: OneOffCheck, deps: CheckDeps, emit: (event: CheckEvent) => void) {
     this.#check = check;

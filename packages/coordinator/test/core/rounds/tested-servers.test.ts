@@ -20,10 +20,12 @@ function host(sites: number, perSecond: number) {
   function runSuite(forMs: number) {
     const replies = [];
     let waitedMs = 0;
-    for (const endMs = fleet.nowMs + forMs; fleet.nowMs < endMs; fleet.run(POLL_MS)) {
+    const endMs = fleet.nowMs + forMs;
+    while (fleet.nowMs < endMs) {
       const isAdmitted = fleet.scheduler.pacer.admitTest(check, waitedMs, fleet.nowMs);
       if (isAdmitted) replies.push(reply('preview', fleet.nowMs));
       waitedMs = isAdmitted ? 0 : waitedMs + POLL_MS;
+      fleet.run(POLL_MS);
     }
     return replies;
   }
