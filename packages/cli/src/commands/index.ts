@@ -54,7 +54,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ],
     [
       'check',
-      'check an address or a suite of monitors once, from the regions or from here',
+      'check an address once, or run monitors as a test suite',
       () => import('./monitors/check/check.ts'),
     ],
     ['watch', 'follow checks and incidents live', () => import('./monitors/watch/watch.ts')],

@@ -19,7 +19,9 @@ function behave(id: string, outcome: Vote, failure: Failure, address: string): v
   const response = { ...emptyObservation(), address, addresses: [address] };
   network.behave(id, (job, agent) => {
     const seen = job.region === 'local' ? { response } : { outcome, failure };
-    agent.publish(agent.seal([agent.resultOf(job, seen)]).message, job.shard);
+    const results = [agent.resultOf(job, seen)];
+    if (job.unrecorded === true) return results;
+    agent.publish(agent.seal(results).message, job.shard);
     return null;
   });
 }

@@ -52,13 +52,6 @@ test('draining a region during an incident raises no notice, and it can vote aga
   expect((await agentOf('eu-2')).regionDrained).toBe(true);
   expect((await api.get<{ regions: object }>('/v1/status')).regions).toMatchObject({ drained: 1 });
 
-  // One-off checks skip it too, unless they name it.
-  network.voteAll(ONE_OFF, 'up');
-  const checked = async (regions?: string[]) =>
-    (await api.call('POST', '/v1/checks', { body: { url: 'https://a.example/', regions } })).text;
-  expect(await checked()).toContain('"abstained":["eu"]');
-  expect(await checked(['eu', 'us'])).toContain('"abstained":[]');
-
   // Draining another region needs force, and leaves no quorum.
   expect(await drain('/v1/regions/us')).toMatchObject({
     status: 409,
@@ -120,4 +113,13 @@ test('an agent learns of its drain with its next keepalive, and its region keeps
   for (const action of ['agent.drained', 'agent.undrained']) {
     expect(await sql.count('audit', 'subject = $1 and action = $2', ['eu-1', action])).toBe(1);
   }
+});
+
+test('a one-off check skips a drained region, unless it names it', async () => {
+  expect((await drain('/v1/regions/ap', { force: true })).status).toBe(200);
+  network.voteAll(ONE_OFF, 'up');
+  const checked = async (regions?: string[]) =>
+    (await api.call('POST', '/v1/checks', { body: { url: 'https://a.example/', regions } })).text;
+  expect(await checked()).toContain('"abstained":["ap"]');
+  expect(await checked(['ap', 'us'])).toContain('"abstained":[]');
 });
