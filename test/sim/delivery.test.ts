@@ -67,6 +67,20 @@ const SCENES: Record<string, Scene> = {
     },
     fault: ['delivery/owed-pages.ts', "if (owed === 'never') return", "if (owed !== 'now') return", 'lost'],
   },
+  'a member’s summary is retried when its group has recovered': {
+    refuses: (inbox, ms) => inbox === 'chat' && ms > 1_000 && ms < 80_000,
+    story(world) {
+      for (const id of ['shop', 'blog', 'wiki']) world.edit(id, { host: 'ingress' });
+      world.fail('shop');
+      world.wait(5_000);
+      for (const id of ['blog', 'wiki']) world.fail(id);
+      world.wait(55_000);
+      world.fix('shop');
+      world.wait(20_000);
+      for (const id of ['blog', 'wiki']) world.fix(id);
+    },
+    fault: ['delivery/enqueue.ts', ', ...ended])', '])', 'after the all-clear'],
+  },
   'a reminder is dropped between a page and its recovery': {
     refuses: (_, ms) => ms >= 7 * MINUTE && ms < 10 * MINUTE,
     story(world) {

@@ -7,7 +7,8 @@ import { postgresOutbox } from './notifying/delivery/postgres-outbox.ts';
 import { ReceiptChecker } from './notifying/delivery/receipts.ts';
 import { storedDirectory } from './notifying/delivery/stored-directory.ts';
 import { storedQuestions } from './notifying/delivery/stored-questions.ts';
-import { noteAlertMail } from './recipients/channels/mail/turn.ts';
+import { AlertMailCounter, type UncountedMail } from './notifying/delivery/mail-counter.ts';
+import { createSend, type Send } from './notifying/delivery/send-message.ts';
 import {
   OutboxSender,
   type Attempt,
@@ -51,6 +52,7 @@ export interface Lasting {
   readonly citedNotes: string[];
   readonly sent: SentPages;
   readonly unstored: Unstored;
+  readonly uncountedMails: Set<UncountedMail>;
   /** Those that still need their recovery. */
   readonly notices: Map<string, FiringNotice>;
 }
@@ -100,11 +102,9 @@ export async function openAlerting(
   const { chats, chatEditor } = createChats(common, findStores, wakeRouter);
   const dependencies = createAsker(common, deps, findStores, wakeRouter);
   const overdue = createOverdue(common, { dependencies, chats }, () => answers.catchUp());
-  const { outbox, answers } = await openOutbox(common, closing, chatEditor, {
-    overdue,
-    onAttempt,
-    isBehind,
-  });
+  const send = await openSend(common, closing, lasting);
+  const hooks = { overdue, onAttempt, isBehind, send };
+  const { outbox, answers } = await openOutbox(common, closing, chatEditor, hooks);
   const direct = await launch(
     new DirectNotices({ database, log }, config.stateFile, lasting.notices),
     closing,
@@ -127,7 +127,7 @@ export async function openAlerting(
     clock,
     log,
   });
-  const parts = { ...deps, direct, answers, router, dependencies, onQueued };
+  const parts = { ...deps, direct, answers, router, dependencies, onQueued, send };
   const watch = await openWatch(common, config, parts, times);
   stores = watch.stores;
   const trust = await launch(new TrustScorer(common), closing);
@@ -136,12 +136,23 @@ export async function openAlerting(
 
 type Answers = Pick<AnswerChecker, 'wake' | 'catchUp'>;
 
+/** For every sender, with the database and without it. */
+async function openSend(
+  common: Common,
+  closing: AsyncDisposableStack,
+  { uncountedMails: uncounted }: Lasting,
+): Promise<Send> {
+  const database = common.pool.inLane('delivering');
+  const counter = new AlertMailCounter({ database, log: common.log, uncounted });
+  return (await launch(counter, closing)).watch(createSend(common));
+}
+
 /** The sender over PostgreSQL, and the jobs that follow up on what it has sent. */
 async function openOutbox(
   { pool, secretBox, apiUrl, clock, log }: Common,
   closing: AsyncDisposableStack,
   chatEditor: ChatEditor,
-  hooks: Pick<OutboxSenderDeps, 'overdue' | 'onAttempt' | 'isBehind'>,
+  hooks: Pick<OutboxSenderDeps, 'overdue' | 'onAttempt' | 'isBehind' | 'send'>,
 ): Promise<{ outbox: OutboxSender; answers: Answers }> {
   const database = pool.inLane('delivering');
   const deps = { database, stored: storedAlerts(database), secretBox, apiUrl, clock, log };
@@ -152,17 +163,7 @@ async function openOutbox(
     if (outcome.questions !== undefined) answers.wake();
     if (outcome.chat && outcome.ok) chatEditor.wake();
   });
-  const outbox = new OutboxSender({
-    ...deps,
-    ...hooks,
-    store,
-    directory: storedDirectory(deps),
-    onAnswer({ id: message, channel }, stored, delivery) {
-      noteAlertMail(database, stored, delivery).catch((err: unknown) =>
-        log.warn({ err, channel, message }, 'cannot count a mail against its login'),
-      );
-    },
-  });
+  const outbox = new OutboxSender({ ...deps, ...hooks, store, directory: storedDirectory(deps) });
   return { outbox: await launch(outbox, closing), answers };
 }
 
@@ -219,6 +220,7 @@ async function openWatch(
   deps: Omit<AlertingDeps, 'selfCheckTimes'> &
     Pick<Alerting, 'direct' | 'router' | 'dependencies' | 'onQueued'> & {
       readonly answers: Answers;
+      readonly send: Send;
     },
   times: SelfCheckTimes | null,
 ): Promise<Pick<Alerting, 'own' | 'stores'>> {

@@ -77,6 +77,7 @@ export async function startCoordinator(
     citedNotes: [],
     sent: new SentPages(),
     unstored: new Unstored(),
+    uncountedMails: new Set(),
     notices: new Map(),
   };
   const ports = new ApiPorts(config, log);

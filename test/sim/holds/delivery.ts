@@ -145,14 +145,16 @@ class Coordinator {
   #read(inbox: string, payload: Message): Arrival[] {
     const parts = payload.type === 'alerts.grouped' ? payload.alerts : [payload];
     return buildStories(payload).map(({ alert: action, keys: [key = ''], isQuiet, subject }, i) => {
-      const { type, at, others } = parts[i] as {
+      const { type, at, others, group } = parts[i] as {
+        group?: { id: string };
         type: string;
         at: string;
         others?: { monitors: { id: string }[] };
       };
       const names = [subject, ...(others?.monitors.map(({ id }) => id) ?? [])];
       const isPage = action === 'open' && isQuiet !== true;
-      return { atMs: this.#atMs, inbox, key, action, isPage, names, news: `${type} ${at}` };
+      const news = `${type} ${at}`;
+      return { atMs: this.#atMs, inbox, key, action, isPage, names, group: group?.id, news };
     });
   }
 

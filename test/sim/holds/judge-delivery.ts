@@ -11,6 +11,8 @@ export interface Arrival {
   readonly isPage: boolean;
   /** The monitors that it names, its subject first. */
   readonly names: readonly string[];
+  /** Its incident group. */
+  readonly group: string | undefined;
   /** Its type and its time. */
   readonly news: string;
 }
@@ -29,7 +31,13 @@ const wakes = ({ inbox }: Arrival): boolean => inbox !== 'chat' && inbox !== 'we
 const nameKey = ({ inbox, key }: Arrival): string => `${inbox} of ${key}`;
 
 export function judgeDelivery(night: Night, delivered: Delivered): string[] {
-  const rules = [sendsOnce, closesWhatItOpened, losesNothing, wakesForWhatLasts];
+  const rules = [
+    sendsOnce,
+    closesWhatItOpened,
+    keepsTheAllClearLast,
+    losesNothing,
+    wakesForWhatLasts,
+  ];
   return [...new Set(rules.flatMap((rule) => [...rule(night, delivered)]))];
 }
 
@@ -48,6 +56,18 @@ function* closesWhatItOpened(_: Night, { queued, arrived }: Delivered) {
   for (const [name, { action, inbox }] of findLast(arrived))
     if (action === 'open' && (inbox === 'pager' || owed.get(name)?.action === 'close'))
       yield `left open: ${name}`;
+}
+
+/** In a chat, nothing that was queued before a group's all-clear says "down" after it. */
+function* keepsTheAllClearLast(_: Night, { queued, arrived }: Delivered) {
+  const findPlace = (one: Arrival): number =>
+    queued.findLastIndex((other) => nameKey(other) === nameKey(one) && other.news === one.news);
+  const ends = new Map<string | undefined, number>();
+  for (const one of arrived.filter(({ inbox, group }) => inbox === 'chat' && group !== undefined)) {
+    if (one.action === 'close' && one.names.length === 1) ends.set(one.group, findPlace(one));
+    else if (one.action === 'open' && findPlace(one) < (ends.get(one.group) ?? -1))
+      yield `after the all-clear: ${nameKey(one)}`;
+  }
 }
 
 /** Once its service works again, an inbox gets each end, and all news of an outage that is still unanswered. */

@@ -27,7 +27,7 @@ export interface Item {
   /** Only while it waits: its channel has had no message of this alert before, and the alert was acknowledged already. */
   readonly isFirst?: true;
   readonly isAnswered?: true;
-  /** The keys of the members of its group whose own pages were left out for this one. */
+  /** The keys of the members of its group whose own pages, or recoveries, were left out for this one. */
   readonly standsFor?: readonly string[];
   /** Its only news is that others have joined. */
   readonly isSummary?: true;

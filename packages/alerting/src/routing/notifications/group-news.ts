@@ -119,6 +119,9 @@ function listRouted(wave: readonly AlertState[], channel: string, config: Routin
   });
 }
 
+const listEnded = (alerts: readonly AlertState[]): string[] =>
+  alerts.filter((one) => !isOpen(one)).map(({ facts }) => facts.key);
+
 /** The item with its group as it is now, and the open members that it names or counts. */
 function withGroup(
   item: Item,
@@ -185,6 +188,8 @@ function withGroup(
       group,
       others,
       ...(isEnd && { end: describeEnd(alert, peers, to.channel, config) }),
+      // Each incident at a pager needs its own end.
+      ...(isEnd && !atPager && { standsFor: listEnded(peers) }),
     },
     mentioned: isUnsaid ? [] : peers.filter(isDown),
   };

@@ -52,7 +52,7 @@ export function prepareDraft(
     ? alerts.flatMap(({ item }) => item.onlyTo ?? [])
     : undefined;
   const owed = recordOwed(channel, alerts, config);
-  return { ...prepareMessage([channel], groupMessages(messages, atMs)), recipients, owed };
+  return { ...prepareMessage([channel], groupMessages(messages, atMs), owed), recipients };
 }
 
 export function recordOwed(
@@ -82,12 +82,22 @@ export function listOwedAlerts(owed: OwedRecord | null, part: Message): OwedAler
   return buildStory(part).keys.map((key) => owed?.alerts[key] ?? { key, ...first });
 }
 
-export function prepareMessage(channels: readonly string[], message: Message): NewMessage {
+export function prepareMessage(
+  channels: readonly string[],
+  message: Message,
+  owed: OwedRecord | null = null,
+): NewMessage {
+  // A group's recovery takes its turn after every member's messages, and supersedes those that it passes.
+  const ended = ungroup(message)
+    .filter(({ type }) => type.endsWith('.resolved'))
+    .flatMap((part) => listOwedAlerts(owed, part))
+    .flatMap(({ standsFor = [] }) => standsFor);
   return {
     channels,
     incidents: incidentsOf(message),
-    keys: buildStory(message).keys,
+    keys: [...new Set([...buildStory(message).keys, ...ended])],
     payload: withPlainTexts(message),
+    ...(owed && { owed }),
     isInbound: ungroup(message).every(isInbound),
   };
 }

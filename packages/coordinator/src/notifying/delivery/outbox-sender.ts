@@ -14,7 +14,6 @@ import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import type { Message as Payload } from '../../messages/story.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import type { StoredChannel } from '../../platform/store/channels.ts';
 import { dropMessage, type Undelivered } from '../../recipients/channels/outbox-errors.ts';
 import { SELF_CHECK_CHANNEL, type ClaimedRow } from '../../recipients/channels/outbox-table.ts';
 import type { Message } from '../../recipients/channels/registry.ts';
@@ -55,7 +54,7 @@ export interface OutboxSenderDeps extends BuilderDeps {
   /** Called before each attempt, and again before its outcome is recorded. */
   readonly onAttempt?: (attempt: Attempt) => void;
   /** Called with what the channel has answered, unless the attempt was ended before it had an answer. */
-  readonly onAnswer?: (row: ClaimedRow, channel: StoredChannel, delivery: Delivery) => void;
+  readonly onAnswer?: (row: ClaimedRow, delivery: Delivery) => void;
   /** True while the outbox lacks what was sent from memory. An old alert could then follow its recovery. */
   readonly isBehind?: () => boolean;
   readonly overdue?: OverduePages;
@@ -211,7 +210,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
       ...attempt,
       outcome: delivery.ok ? 'delivered' : mayHave ? 'uncertain' : 'failed',
     });
-    if (!signal.aborted || hasReached(delivery)) onAnswer?.(row, stored, delivery);
+    if (!signal.aborted || hasReached(delivery)) onAnswer?.(row, delivery);
     await claim.end();
     const isCutShort = signal.aborted && !claim.hasGivenWay;
     if (isCutShort && !delivery.ok && !delivery.hasClosed) {

@@ -15,7 +15,7 @@ import type { Directory } from '../delivery/directory.ts';
 import { listOwedAlerts, prepareMessage, type Draft, type Queued } from '../delivery/enqueue.ts';
 import { MemoryOutbox, type WaitingMessage } from '../delivery/memory-outbox.ts';
 import { OutboxSender } from '../delivery/outbox-sender.ts';
-import { hasReached, type Send } from '../delivery/send-message.ts';
+import { hasReached } from '../delivery/send-message.ts';
 import { alertsIn } from '../delivery/team-message.ts';
 import type { SentPages } from '../repair/sent-pages.ts';
 import type { DirectDeps } from '../self-monitoring/notices/database-away.ts';
@@ -32,7 +32,6 @@ interface Deps extends DirectDeps {
   readonly sent: Pick<SentPages, 'indexOpen' | 'isDelivered' | 'mayHaveArrived' | 'listDelivered'>;
   readonly store: Pick<MemoryStore, 'findAlert' | 'isUnrecorded'>;
   readonly directory: Directory;
-  readonly send?: Send;
   /** Called before the first attempt, so that its link works on every coordinator, and again when it has arrived. */
   readonly onPage: (page: Page) => void;
 }
@@ -77,7 +76,7 @@ export class SharedOutbox {
     this.#queue = new MemoryOutbox(clock);
     this.#sender = new OutboxSender({
       ...{ store: this.#queue, directory, secretBox, apiUrl, clock, log, ...(send && { send }) },
-      onAnswer: ({ id }, _, delivery) => this.#noteAnswer(id, delivery),
+      onAnswer: ({ id }, delivery) => this.#noteAnswer(id, delivery),
     });
   }
 
@@ -268,8 +267,8 @@ export class SharedOutbox {
         if (stored !== undefined && owed.length === lines.length)
           return { page: { ...written, id: stored.id, payload: stored.payload }, message: stored };
         const page = { ...written, ...(firstAtMs !== undefined && { firstAtMs }) };
-        const { keys, isInbound } = prepareMessage([channel], page.payload);
         const { id, payload, owed: record = null, recipients = null } = page;
+        const { keys, isInbound } = prepareMessage([channel], payload, record);
         const fields = { keys, isInbound, payload, owed: record, recipients };
         return { page, message: { id, channel, ...fields, createdAtMs: atMs } };
       });

@@ -12,11 +12,10 @@ import type { Page } from './news.ts';
 export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promise<void> {
   const rows = pages.map(
     ({ id, channel, payload, atMs, deliveredAtMs, questions, owed, recipients }) => ({
-      ...prepareMessage([channel], payload),
+      ...prepareMessage([channel], payload, owed),
       id,
       channel,
       questions,
-      owed,
       recipients,
       at: new Date(atMs),
       delivered: deliveredAtMs === null ? null : new Date(deliveredAtMs),

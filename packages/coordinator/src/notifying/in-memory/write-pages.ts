@@ -105,7 +105,7 @@ function writeUnrecorded(run: Run, context: PageContext): NewMessage[] {
     const about = run.flatMap(({ item, message }) =>
       isIncident(message) ? { item, message: { ...notice, subjects: [message.monitor.id] } } : [],
     );
-    return { ...prepareMessage([channel], notice), owed: recordOwed(channel, about, config) };
+    return prepareMessage([channel], notice, recordOwed(channel, about, config));
   });
 }
 

@@ -21,7 +21,7 @@ export interface OwedRecord {
 export interface OwedAlert {
   /** The router's. A pager may know the alert by another, and an outage without an incident travels as a notice. */
   readonly key: string;
-  /** The members of its group whose own pages were left out for this one. */
+  /** The members of its group whose own pages, or recoveries, were left out for this one. */
   readonly standsFor?: readonly string[];
   /** The message opens the alert for its reader. */
   readonly isFirst?: true;

@@ -9,7 +9,7 @@ import { listedChannels } from '../../delivery/directory.ts';
 import { prepareMessage } from '../../delivery/enqueue.ts';
 import { MemoryOutbox } from '../../delivery/memory-outbox.ts';
 import { OutboxSender } from '../../delivery/outbox-sender.ts';
-import { hasReached } from '../../delivery/send-message.ts';
+import { hasReached, type Send } from '../../delivery/send-message.ts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { channelIdOf, type StoredChannel } from '../../../platform/store/channels.ts';
@@ -25,6 +25,7 @@ export interface DirectDeps {
   readonly name: string;
   readonly apiUrl: string;
   readonly direct: DirectNotices;
+  readonly send?: Send;
 }
 
 interface Outage {
@@ -63,12 +64,12 @@ export class DatabaseAwayNotice {
   }
 
   #begin(sinceMs: number): Outage {
-    const { secretBox, apiUrl, clock, log, direct } = this.#deps;
+    const { secretBox, apiUrl, clock, log, direct, send } = this.#deps;
     const [store, channels] = [new MemoryOutbox(clock), new Map<string, FiringNotice>()];
     const sender = new OutboxSender({
-      ...{ store, secretBox, apiUrl, clock, log },
+      ...{ store, secretBox, apiUrl, clock, log, ...(send && { send }) },
       directory: listedChannels(() => this.channels),
-      onAnswer({ channel }, _, delivery) {
+      onAnswer({ channel }, delivery) {
         const notice = channels.get(channel);
         if (notice !== undefined && hasReached(delivery)) direct.add([notice], channel);
       },
