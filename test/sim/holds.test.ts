@@ -223,6 +223,13 @@ test.for([
   ['each monitor whose flapping was paged has its own recovery', 91_002_537],
   ['a step of a member’s route keeps its quiet hours at the composite', 91_002_687],
   ['a page that passes to a member of another route does not wait again', 92_001_088],
+  ['a member that was answered for itself does not ring a pager that was held', 92_000_690],
+  ['nor does one that was answered through its flapping', 92_000_998],
+  ['a person who takes over gets the call that was planned for their later step', 92_000_936],
+  ['after a handover in a silence, the second step is paged once', 92_001_090],
+  ['a dependency that was down for an instant holds a page', 92_001_314],
+  ['an outage that joins a flapping one goes on from its step', 92_001_384],
+  ['an alert of several is held by the dependency of its only unsilenced monitor', 92_001_410],
 ] as const)('%s', ([, seed]) => {
   expect(mix(seed, drawSetup)).toEqual([]);
 });

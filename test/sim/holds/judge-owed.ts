@@ -214,6 +214,8 @@ export function* keepsSteps({ moments, stepMs, callMs }: Night) {
       else if (muted.has(episode)) startsMs.set(episode, startsMs.get(episode)! + atMs - lastAtMs);
       else if (!startsMs.has(episode)) startsMs.set(episode, Math.min(firstMs, sinceMs));
       if (isMuted) muted.add(episode);
+      // A fault is named by an outage, which may be a later one of its episode.
+      startsMs.set(down!.key, startsMs.get(episode)!);
     }
     for (const { inbox, by, person, key, names, isSummary, saysWhoHasIt } of messages.filter(
       isWaking,

@@ -153,6 +153,9 @@ export class RecentOutages {
   note(moment: Moment): void {
     for (const { id, down } of [...(this.#last?.targets ?? []), ...moment.targets])
       if (down) this.#downAtMs.set(id, moment.atMs);
+    for (const { id, lastOutage } of moment.targets)
+      if (lastOutage !== (this.#last && find(this.#last, id))?.lastOutage)
+        this.#downAtMs.set(id, moment.atMs);
     this.#last = moment;
   }
 

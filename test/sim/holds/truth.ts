@@ -23,6 +23,11 @@ export function describeTargets(
   const members = new Set(targets.values().flatMap((one) => one.members));
   const isMuted = ({ silencedUntilMs = 0, planned = false }: Watched): boolean =>
     atMs < silencedUntilMs || planned;
+  // An alert of several monitors is held as its only unmuted one is.
+  const listNeeds = ({ needs, about = [] }: Watched): readonly string[] => {
+    const [only, ...others] = about.map((id) => targets.get(id)!).filter((one) => !isMuted(one));
+    return only === undefined || others.length > 0 ? needs : [...needs, ...only.needs];
+  };
   return [...targets.values()].map((one) => {
     const { id, facts, hasOwnAlerts, isDrained, isQuietBelowCritical = false, about = [id] } = one;
     const isQuiet = one.isQuiet === true || (isQuietBelowCritical && facts?.severity !== undefined);
@@ -31,6 +36,7 @@ export function describeTargets(
     one.holdsRecovery ||= isQuiet || (isQuietBelowCritical && members.has(id));
     return {
       ...one,
+      needs: listNeeds(one),
       toWake: TO_WAKE[route],
       inboxes: listInboxes(route, shift),
       isMuted: about.every((each) => isMuted(targets.get(each)!)),

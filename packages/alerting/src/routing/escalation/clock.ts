@@ -231,7 +231,7 @@ export function carryClock(
   return known.namedAtMs === undefined ? next : startClock(next, known.namedAtMs);
 }
 
-/** A person's later channel comes sooner when the one before it fails. Its page must not be lost if that time has passed. */
+/** A person's later channel comes sooner when the one before it fails, or when they take over. Its page must not be lost if that time has passed. */
 function findPageBroughtForward(
   alert: AlertState,
   receiver: Receiver,
@@ -240,9 +240,8 @@ function findPageBroughtForward(
 ): number | undefined {
   const [dueMs, soonerMs] = [nextPageAt(known), firstDelayMs(known) - firstDelayMs(receiver)];
   if (dueMs === undefined || dueMs <= atMs || soonerMs <= 0) return undefined;
-  const isSameStep = listPages(receiver)[0]?.stepMs === listPages(known)[0]?.stepMs;
   const isFirstPage = dueMs === listPageTimes(alert, known, atMs)[0];
-  return isSameStep && isFirstPage ? Math.max(atMs, dueMs - soonerMs) : undefined;
+  return isFirstPage ? Math.max(atMs, dueMs - soonerMs) : undefined;
 }
 
 /** An acknowledgement or a silence ended outside its hours, so it lacks the page that follows. */

@@ -73,7 +73,9 @@ export function restartAfterHandover(
     return alert;
   return mapReceivers(alert, (receiver) => {
     const moved = startClock(receiver, atMs - firstDelayMs(taken));
-    const isDue = (nextPageAt(receiver) ?? Infinity) <= atMs;
+    // A later step waits for its turn again.
+    const isDue =
+      (nextPageAt(receiver) ?? Infinity) <= atMs && firstDelayMs(receiver) <= firstDelayMs(taken);
     return isFiring(moved) && !isDue ? planNextPage(alert, moved, atMs) : moved;
   });
 }

@@ -93,9 +93,14 @@ export function suppressIfAcknowledged(
   const { by: who, isForGroup, isOfComposite, isInherited } = acknowledged;
   // A channel that knows of the monitor's flapping gets the acknowledgement with that.
   const memory = memoryOf(facts.monitor?.id ?? '') ?? CALM;
+  const knowsOfFlapping = ({ channel }: Receiver): boolean =>
+    findNotifiedVerdict(memory, channel) !== undefined;
   const hasHeard =
     receiver.isAfterAck === true ||
-    findNotifiedVerdict(memory, receiver.channel) !== undefined ||
+    knowsOfFlapping(receiver) ||
+    // Its author answered a page of this very member.
+    (!isInherited &&
+      listResponders(alert).some((one) => hadMessage(one) || knowsOfFlapping(one))) ||
     receiver.hold?.kind === 'acknowledged' ||
     // Its author answered an earlier outage of the same episode.
     (!isInherited && alert.continues === undefined && acknowledged.atMs < alert.openedAtMs) ||
