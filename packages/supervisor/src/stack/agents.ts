@@ -86,9 +86,7 @@ export function listHiddenFromPlugins(
   const backups = environment['TM_BACKUP_TO'] ?? '';
   return [
     data,
-    ...(server === null
-      ? []
-      : [server.settings, dirname(server.rootKey), dirname(server.backupKey)]),
+    ...(server === null ? [] : [server.settings, dirname(server.rootKey)]),
     ...(isAbsolute(backups) ? [backups] : []),
     ...named,
   ];
