@@ -143,7 +143,7 @@ export interface Attempt {
   readonly onWait?: ((wait: Wait) => void) | undefined;
   readonly client: Pick<OutboundClient, 'request' | 'connect'>;
   readonly nowMs: number;
-  /** The sender that a mail, a call or a Discord message names, in place of the product. */
+  /** The sender that a mail, a call, a pager or a Discord message names, in place of the product. */
   readonly fromName?: string | undefined;
   /** Needed for Web Push only. */
   readonly vapid?: VapidKeys | undefined;

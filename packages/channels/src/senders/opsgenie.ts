@@ -11,20 +11,22 @@ const OPSGENIE_API = 'https://api.opsgenie.com';
 /** https://developer.atlassian.com/cloud/jira/service-desk-ops/rest/v1/api-group-integration-events/ */
 const JSM_API = 'https://api.atlassian.com/jsm/ops/integration';
 /** https://docs.opsgenie.com/docs/alert-api */
-const MAX = { message: 130, alias: 512, description: 15_000, entity: 512, note: 25_000 };
+const MAX = { message: 130, alias: 512, description: 15_000, entity: 512, note: 25_000, source: 100 };
 const PRIORITY = { critical: 'P1', error: 'P2', warning: 'P3', info: 'P5' } as const;
-const SOURCE = 'TrustMonitor';
 const REOPENED = 'Its acknowledgement has ended, so it is opened again';
 const PROCESSING = { withinMs: 5_000, pollMs: 250 };
 
 export const deliverOpsgenie: Deliver<'opsgenie' | 'jsm'> = (channel, message, attempt) => {
   const api = channel.apiUrl ?? (channel.type === 'jsm' ? JSM_API : OPSGENIE_API);
   const headers = { authorization: `GenieKey ${channel.apiKey}` };
+  const { fromName } = attempt;
+  const source = cut(oneLine(fromName ?? 'TrustMonitor'), MAX.source);
+  const tags = [...(fromName === undefined ? ['trustmonitor'] : []), ...(channel.tags ?? [])];
   const send = (requests: readonly AlertRequest[], more: Pick<Post, 'judge'> = {}) =>
     postAll(
       requests.map(({ path, body }) => ({
         url: under(api, path),
-        body,
+        body: { ...body, source },
         headers,
         isIdempotent: true,
         ...more,
@@ -46,7 +48,7 @@ export const deliverOpsgenie: Deliver<'opsgenie' | 'jsm'> = (channel, message, a
       if (delivery.ok) await awaitProcessing(urls, headers, attempt);
       return delivery;
     },
-    send: (stories) => send(stories.flatMap((story) => requestsOf(story, channel.tags ?? []))),
+    send: (stories) => send(stories.flatMap((story) => requestsOf(story, tags))),
   });
 };
 
@@ -81,7 +83,7 @@ const actOn = (
   note: string,
 ): AlertRequest => ({
   path: `/v2/alerts/${encodeURIComponent(cut(key, MAX.alias))}/${action}?identifierType=alias`,
-  body: { source: SOURCE, note: cut(oneLine(note), MAX.note) },
+  body: { note: cut(oneLine(note), MAX.note) },
 });
 
 /** One for each alert. A test opens one and closes it. */
@@ -108,7 +110,6 @@ function alertOf(story: Story, alias: string, tags: readonly string[]): object {
     details: { since: story.since, subject: story.subject },
     entity: cut(story.subject, MAX.entity),
     priority: PRIORITY[story.severity],
-    source: SOURCE,
-    tags: ['trustmonitor', ...tags].slice(0, 20),
+    tags: tags.slice(0, 20),
   };
 }

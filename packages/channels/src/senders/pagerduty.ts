@@ -14,6 +14,7 @@ const MAX = { summary: 1_024, source: 255, detail: 4_000 };
 
 export const deliverPagerduty: Deliver<'pagerduty'> = (channel, message, attempt) => {
   const url = under(channel.apiUrl ?? EVENTS, '/v2/enqueue');
+  const client = attempt.fromName ?? 'TrustMonitor';
   const enqueue = (events: readonly object[]) =>
     postAll(
       events.map((body) => ({ url, body, isIdempotent: true })),
@@ -22,7 +23,7 @@ export const deliverPagerduty: Deliver<'pagerduty'> = (channel, message, attempt
   return sendToPager(message, {
     close: (keys) =>
       enqueue(keys.map((key) => ({ ...address(key, channel), event_action: 'resolve' }))),
-    send: (stories) => enqueue(stories.flatMap((story) => eventsOf(story, channel))),
+    send: (stories) => enqueue(stories.flatMap((story) => eventsOf(story, channel, client))),
   });
 };
 
@@ -32,10 +33,10 @@ const address = (key: string, { routingKey }: OpenedChannel<'pagerduty'>) => ({
 });
 
 /** One event for each alert. A test opens one and closes it. */
-function eventsOf(story: Story, channel: OpenedChannel<'pagerduty'>): object[] {
+function eventsOf(story: Story, channel: OpenedChannel<'pagerduty'>, client: string): object[] {
   return story.keys.flatMap((key) => {
     const event = address(key, channel);
-    const trigger = { ...event, event_action: 'trigger', ...triggerOf(story) };
+    const trigger = { ...event, event_action: 'trigger', client, ...triggerOf(story) };
     const resolve = { ...event, event_action: 'resolve' };
     if (story.alert === 'close') return [resolve];
     if (story.alert === 'acknowledge') return [{ ...event, event_action: 'acknowledge' }];
@@ -50,7 +51,6 @@ function triggerOf(story: Story): object {
     ...listAllFacts(story),
   ].map(({ label, value }) => [label, cut(oneLine(value), MAX.detail)] as const);
   return {
-    client: 'TrustMonitor',
     payload: {
       summary: cut(oneLine(title), MAX.summary),
       source: cut(subject, MAX.source),

@@ -224,6 +224,18 @@ test.for([
   },
 );
 
+test.for([
+  { type: 'pagerduty', routingKey: 'a'.repeat(32), field: 'client' },
+  { type: 'opsgenie', apiKey: '0'.repeat(36), field: 'source' },
+])('a client’s $type alert is from the operator', async ({ field, ...kind }) => {
+  await callOk(api, 'PUT', '/v1/operator', { name: 'Northwind Web' });
+  const apiUrl = `${receiver.url}/${kind.type}`;
+  await callOk(api, 'POST', '/v1/channel-tests', { id: 'pager', ...kind, apiUrl, only });
+  const sent = receiver.messages.filter(({ path }) => path.startsWith(`/hook/${kind.type}/`));
+  expect(sent[0]?.body[field]).toBe('Northwind Web');
+  expect(JSON.stringify(sent.map(({ body }) => body))).not.toMatch(/trustmonitor/i);
+});
+
 test('a client’s mail is headed by the operator', async () => {
   const smtp = await startSmtp();
   onTestFinished(() => smtp.close());
