@@ -28,6 +28,8 @@ const MonitorPage = lazyPage(async () => (await import('./monitor-page/monitor.t
 const MonitorGroupPage = lazyPage(
   async () => (await import('./monitor-groups/group-page.tsx')).MonitorGroupPage,
 );
+const ClientsPage = lazyPage(async () => (await import('./clients/clients.tsx')).ClientsPage);
+const ClientPage = lazyPage(async () => (await import('./clients/client-page.tsx')).ClientPage);
 const CheckPage = lazyPage(async () => (await import('./checks/check.tsx')).CheckPage);
 
 const SourcesPage = lazyPage(async () => (await import('./sources/sources.tsx')).SourcesPage);
@@ -90,6 +92,8 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   monitor: MonitorPage,
   editor: EditorPage,
   'monitor-group': MonitorGroupPage,
+  clients: ClientsPage,
+  client: ClientPage,
   incidents: IncidentsPage,
   declare: DeclarePage,
   declared: DeclaredPage,

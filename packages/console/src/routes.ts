@@ -7,6 +7,8 @@ const PAGES = {
   monitor: { path: '/monitors/:id', title: 'Monitor' },
   editor: { path: '/monitors/:id/edit', title: 'Edit' },
   'monitor-group': { path: '/groups/:id', title: 'Group' },
+  clients: { path: '/clients', title: 'Clients' },
+  client: { path: '/clients/:id', title: 'Client' },
   incidents: { path: '/incidents', title: 'Incidents' },
   declare: { path: '/incidents/declare', title: 'Declare incident' },
   declared: { path: '/incidents/declared/:id', title: 'Declared incident' },
@@ -91,6 +93,9 @@ export const paths = {
   clone: (id: string) => `/monitors/new?from=${encodeURIComponent(id)}`,
   newMonitor: '/monitors/new',
   monitorGroup: (name: string) => `/groups/${encodeURIComponent(name)}`,
+  clients: '/clients',
+  client: (id: string) => `/clients/${id}`,
+  clientReport: (id: string) => `/reports?client=${id}`,
   incidents: '/incidents',
   incident: (id: string) => `/incidents/${id}`,
   /** By any of its incidents. */

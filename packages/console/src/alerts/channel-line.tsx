@@ -12,6 +12,7 @@ import { Deliveries, LastDelivery, hasLastFailed } from '../channels/deliveries.
 import { namesOf } from '../model/selector.ts';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage, LoadState } from '../parts/basics.tsx';
+import { ClientTag } from '../parts/client.tsx';
 import { Icon, Logo } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { More, useList } from '../parts/more.tsx';
@@ -60,7 +61,7 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
           <b>{id}</b>
         </button>
         <span className="channel-type muted">{channelKindOf(channel.type).label}</span>
-        {channel.only && <span className="tag">only {namesOf(channel.only)}</span>}
+        {channel.client ? <ClientTag id={channel.client} /> : channel.only && <span className="tag">only {namesOf(channel.only)}</span>}
         {deliveries.data !== null && <LastDelivery deliveries={deliveries.data} />}
         {mayWrite && (
           <button type="button" disabled={act.isBusy} onClick={() => act.run(test)}>

@@ -23,7 +23,7 @@ export interface ChangesProps {
   /** The file that manages it, if any. */
   readonly owner?: string | null;
   /** A question to ask before this version is restored, if it needs one. */
-  readonly confirm?: (spec: unknown) => string | null;
+  readonly confirm?: (spec: unknown) => Promise<string | null>;
   readonly pageSize?: number;
   readonly onRestored: () => void;
 }
@@ -75,7 +75,7 @@ export function Changes({
             {isRestorable(change) && (
               <ActionButton
                 work={() => restore(change)}
-                confirm={confirm?.(change.spec) ?? undefined}
+                confirm={confirm && (() => confirm(change.spec))}
               >
                 Restore this version
               </ActionButton>

@@ -24,6 +24,7 @@ import {
 import { showToast } from '../model/toast.ts';
 import { Folded } from '../parts/fold.tsx';
 import { ChannelInput } from './channel-input.tsx';
+import { OnlyFields } from './only-fields.tsx';
 import { FIRST_TEMPLATE } from './template-body.ts';
 import { WordingFields } from './wording-fields.tsx';
 import { useRead } from '../api/resource.ts';
@@ -74,17 +75,18 @@ function useChannel({ stored, version, only, isPersonal = false }: ChannelFormPr
   const unnamed = freeIdOf(type, others.data?.map((one) => one.id) ?? []);
   const id = stored?.id ?? (name.trim() === '' ? unnamed : newIdOf(name));
   const before = stored && { channel: stored, forgotten: new Set(forgotten) };
+  const changeText = (changes: ChannelText): void =>
+    form.change({ texts: { ...texts, [type]: { ...text, ...changes } } });
   const inputOf = (field: ChannelField) => ({
     field,
     value: text[field.name] ?? '',
-    onValue: (value: unknown) =>
-      form.change({ texts: { ...texts, [type]: { ...text, [field.name]: value } } }),
+    onValue: (value: unknown) => changeText({ [field.name]: value }),
     isStored: stored !== null && field.name in stored,
     isForgotten: forgotten.includes(field.name),
     onToggleForgotten: () =>
       form.change({ forgotten: [...toggled(new Set(forgotten), field.name)] }),
   });
-  return { ...form, id, text, inputOf, channel: () => channelOf(type, id, text, before) };
+  return { ...form, id, text, changeText, inputOf, channel: () => channelOf(type, id, text, before) };
 }
 
 /** An outcome counts only while the form has the values that were tested. */
@@ -112,7 +114,8 @@ export function ChannelFields(props: ChannelFormProps) {
   const store = async (mayTest: boolean): Promise<void> => {
     form.requireCurrent();
     // An empty selector matches every client's monitors.
-    if (isSame(form.text['only'], {}) && !isSame(stored?.only, {}))
+    const wasOpen = isSame(stored?.only, {}) && !stored?.client;
+    if (isSame(form.text['only'], {}) && !form.text['client'] && !wasOpen)
       throw new Error('Choose the monitors, groups or labels that this channel is limited to.');
     const needsTest = mayTest && form.isChanged && tested?.error !== null;
     if (needsTest && !(await test())) return;
@@ -168,7 +171,8 @@ function placeFields({ stored, only, isPersonal = false, form }: InputsProps) {
   const { type } = form.values;
   const basics = fieldsOf(type, {}).filter(({ isBasic }) => isBasic).length;
   const fields = fieldsOf(type, form.text).filter(
-    ({ shape }) => !isPersonal || (shape !== 'agents' && shape !== 'monitors'),
+    // The client is chosen with the monitors.
+    ({ name, shape }) => name !== 'client' && (!isPersonal || (shape !== 'agents' && shape !== 'monitors')),
   );
   // What it gets is asked last, where there is room. A form for one type is a first step, and asks the least.
   const asksMonitors =
@@ -188,7 +192,9 @@ function Inputs(props: InputsProps) {
   const wording = folded.filter(({ shape }) => shape === 'wording').map(form.inputOf)[0];
   const asksType = stored === null && only === undefined;
   const types = kinds.filter(([one]) => !isPersonal || channelKindOf(one).traits.canBePersonal);
-  const input = (one: ChannelField) => (
+  const input = (one: ChannelField) => one.shape === 'monitors' ? (
+    <OnlyFields key={one.name} text={form.text} onChange={form.changeText} fault={errorAt('/only') ?? errorAt('/client')} />
+  ) : (
     <ChannelInput
       key={`${type} ${one.name}`}
       {...form.inputOf(one)}

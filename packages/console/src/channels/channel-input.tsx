@@ -7,7 +7,6 @@ import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
 import { Picker } from '../parts/picker.tsx';
 import { ZoneSelect } from '../parts/zone-select.tsx';
 import type { ChannelField } from './channels.ts';
-import { OnlyFields } from './only-fields.tsx';
 import { VARIABLES, templateFields, templateOf } from './template-body.ts';
 
 interface InputProps {
@@ -56,8 +55,6 @@ export function ChannelInput(props: InputProps) {
       return <Picker {...listProps(props)} />;
     case 'agents':
       return <AgentPicker {...props} />;
-    case 'monitors':
-      return <OnlyFields value={props.value} onValue={props.onValue} fault={fault} />;
     case 'pairs':
       return <Pairs {...text} value={props.value} />;
     case 'zone':
@@ -75,7 +72,8 @@ export function ChannelInput(props: InputProps) {
           <TextArea {...text} label="Template" rows={6} fault={null} />
         </BodyField>
       );
-    // The form shows it below the other fields, with its preview.
+    // The form shows these itself, because they depend on other fields.
+    case 'monitors':
     case 'wording':
       return null;
     case 'flag':

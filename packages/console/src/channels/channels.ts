@@ -140,6 +140,8 @@ export function channelOf(
   const fields = fieldsOf(type, text).flatMap(({ name, shape }) => {
     if (before?.forgotten.has(name) === true) return [];
     const value = text[name] ?? '';
+    // An omitted client would stay.
+    if (name === 'client' && value === '' && name in stored) return [[name, null] as const];
     if (name in stored && isSame(value, shown[name])) return [[name, stored[name]] as const];
     if (typeof value !== 'string') return [[name, value] as const];
     const given = value.trim();

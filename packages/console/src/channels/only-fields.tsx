@@ -1,39 +1,51 @@
-/** Asks what a channel gets: whatever is routed to it, or only the outages of some monitors. */
-import type { Selector } from '@trustmonitor/protocol';
+/** Asks what a channel gets: whatever is routed to it, or only the outages of a client or of some monitors. */
+import { isEverything, type Selector } from '@trustmonitor/protocol';
+import { useClients } from '../api/clients.ts';
+import { fieldText } from '../model/fields.ts';
 import { Select } from '../parts/field.tsx';
 import { SelectorPicker } from '../parts/selector-picker.tsx';
+import type { ChannelText } from './channels.ts';
 
-const CHOICES = [
-  ['routed', 'Alerts and notices, as routed'],
-  ['only', 'Only the outages of some monitors'],
-] as const;
+/** No client's id has a colon. */
+const [ROUTED, SOME] = [':routed', ':some'];
 
 interface Props {
-  /** A selector, or the empty text of a field that is not set. */
-  readonly value: unknown;
-  readonly onValue: (value: Selector | '') => void;
+  /** A field that is not set has an empty text. */
+  readonly text: ChannelText;
+  readonly onChange: (changes: ChannelText) => void;
   readonly fault: string | null;
 }
 
-export function OnlyFields({ value, onValue, fault }: Props) {
-  const only: Selector | null = typeof value === 'object' ? value : null;
+export function OnlyFields({ text, onChange, fault }: Props) {
+  const clients = useClients().data ?? [];
+  const only: Selector | null = typeof text['only'] === 'object' ? text['only'] : null;
+  const client = fieldText(text['client']);
+  const choose = (choice: string): void =>
+    onChange({
+      only: choice === ROUTED ? '' : (clients.find(({ id }) => id === choice)?.selector ?? {}),
+      client: choice === ROUTED || choice === SOME ? '' : choice,
+    });
   return (
     <div className="editor-form">
       <Select<string>
         label="Gets"
-        options={CHOICES}
-        value={only === null ? 'routed' : 'only'}
-        onValue={(choice) => onValue(choice === 'only' ? {} : '')}
+        options={[
+          [ROUTED, 'Alerts and notices, as routed'],
+          [SOME, 'Only the outages of some monitors'],
+          ...clients.map(({ id, name }) => [id, `Only the outages of the client ${name}`] as const),
+        ]}
+        value={client || (only === null ? ROUTED : SOME)}
+        onValue={choose}
         fault={fault}
       />
       {only !== null && (
-        <>
-          <p className="muted">
-            For a client. It needs no routing rule, pages nobody in your place, and gets no notices
-            and no names of other monitors.
-          </p>
-          <SelectorPicker value={only} onValue={onValue} />
-        </>
+        <p className="muted">
+          It needs no routing rule, pages nobody in your place, and gets no notices and no names of
+          other monitors.
+        </p>
+      )}
+      {only !== null && (client === '' || !isEverything(only)) && (
+        <SelectorPicker value={only} onValue={(selector) => onChange({ only: selector })} />
       )}
     </div>
   );

@@ -7,14 +7,12 @@ import {
 } from '@trustmonitor/protocol';
 import { useEffect, useState } from 'react';
 import { useResource } from '../api/resource.ts';
-import { served } from '../base.ts';
 import { channelNameOf } from '../model/channel-name.ts';
 import { eventsOfEntry, type TimelineEvent } from '../model/timeline.ts';
-import { clockOf, plural } from '../model/words.ts';
-import { LoadState, PageState, Section } from '../parts/basics.tsx';
+import { clockOf } from '../model/words.ts';
+import { PageState, Section } from '../parts/basics.tsx';
 import { useNameOf } from '../parts/person.tsx';
-import { useMay } from '../session.tsx';
-import { useEntries } from '../status-pages/entries.ts';
+import { Customers } from './customers.tsx';
 import { GroupHead } from './group-head.tsx';
 import { GroupMembers } from './group-members.tsx';
 import { IncidentPage, MeasuredUpdates, Timeline } from './incident.tsx';
@@ -91,44 +89,6 @@ function Response({
           Next, at {clockOf(new Date(next.at))}:{' '}
           <bdi>{next.channels.map(channelNameOf).join(', ')}</bdi>
         </p>
-      )}
-    </Section>
-  );
-}
-
-function Customers({ id }: { readonly id: string }) {
-  const entries = useEntries(id);
-  if (!useMay('pages:read')) return null;
-  return (
-    <Section title="What customers see">
-      <LoadState of={entries} />
-      {entries.data?.data.length === 0 && (
-        <p className="muted">None of your status pages shows these outages.</p>
-      )}
-      {entries.data?.data.map(
-        ({
-          id: entry,
-          page,
-          pageTitle,
-          draft,
-          title,
-          openedAt,
-          beganAt = openedAt,
-          updates = 0,
-        }) => (
-          <div key={`${page} ${entry}`} className="public-entry">
-            <a href={served(`/status/${page}/incidents/${entry}.html`)}>
-              <b>
-                <bdi>{title}</bdi>
-              </b>
-            </a>
-            <p className="muted">
-              One entry on <bdi>{pageTitle}</bdi>
-              {draft === true && ' (a draft)'}, from {clockOf(new Date(beganAt))}.{' '}
-              {updates === 0 ? 'No update yet' : plural(updates, 'update')}.
-            </p>
-          </div>
-        ),
       )}
     </Section>
   );

@@ -14,6 +14,7 @@ export interface ListQuery {
   readonly states: readonly ShownState[];
   /** Empty for the monitors without a group. */
   readonly group: string | null;
+  readonly client?: string;
   readonly hold: Hold | null;
   readonly sort: ListSort;
 }
@@ -34,13 +35,14 @@ export function readListQuery(query: URLSearchParams, usual: ListSort = 'group')
 }
 
 /** The parameters of `GET /v1/uptime`. */
-export function toParameters({ text, states, group, hold, sort }: ListQuery) {
+export function toParameters({ text, states, group, client, hold, sort }: ListQuery) {
   const search = text.trim().slice(0, MAX_SEARCH_CHARS);
   return {
     sort,
     ...(search !== '' && { search }),
     ...(states.length > 0 && { shown: [...states] }),
     ...(group === '' ? { ungrouped: true } : group !== null && { group }),
+    ...(client !== undefined && { client }),
     ...(hold !== null && { is: hold }),
   };
 }

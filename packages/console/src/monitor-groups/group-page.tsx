@@ -1,83 +1,93 @@
-/** A group of monitors, such as a client's sites, with its channel, status page and report. */
-import { isSelected, type MonitorUptime, type Selector } from '@trustmonitor/protocol';
+/** A group of monitors, and the client whose sites they are. */
+import { isSelected, type ClientResource, type MonitorUptime, type Selector } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { setPaused } from '../api/actions.ts';
+import { listOwners, useClients } from '../api/clients.ts';
 import { useMonitorList, useOpenSilences } from '../api/overview.ts';
 import { reloadAll, useAll } from '../api/resource.ts';
+import { ClientCards } from '../clients/client-cards.tsx';
+import { useParts } from '../clients/client-parts.ts';
+import { Health } from '../clients/health.tsx';
+import { SetUpButton } from '../clients/set-up-button.tsx';
 import { SilenceRow, WindowRow } from '../maintenance/maintenance.tsx';
 import { QuietButton } from '../maintenance/quiet-button.tsx';
-import { countStates } from '../model/monitor-filter-and-sort.ts';
-import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { STALE, headlineOf } from '../overview/headline.ts';
 import { GroupList } from '../overview/group-list.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { ClientLink } from '../parts/client.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
-import { Mark } from '../parts/mark.tsx';
 import { PeriodControl } from '../period/period-control.tsx';
 import { usePeriod } from '../period/use-period.ts';
 import { useMayList } from '../recipients/recipients.ts';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { ClientCards } from './client-cards.tsx';
-import { useClientParts } from './client-parts.ts';
 import { GroupIncidents, GroupNotified } from './group-past.tsx';
-import { SetUpButton } from './set-up-button.tsx';
 
 const RANGE = '24h';
 
-const RemoveDialog = lazyPart(async () => (await import('./remove-dialog.tsx')).RemoveDialog);
+const RemoveDialog = lazyPart(async () => (await import('../clients/remove-dialog.tsx')).RemoveDialog);
 
 /** The dialog outlasts the group, to offer its last report. */
 export function MonitorGroupPage({ id: group }: { readonly id: string }) {
-  const [isRemoving, setRemoving] = useState(false);
+  const [removing, setRemoving] = useState<ClientResource | null>(null);
   return (
     <>
-      <Group group={group} onRemove={() => setRemoving(true)} />
-      {isRemoving && <RemoveDialog group={group} onClose={() => setRemoving(false)} />}
+      <Group group={group} onRemove={setRemoving} />
+      {removing !== null && <RemoveDialog client={removing} onClose={() => setRemoving(null)} />}
     </>
   );
 }
 
-function Group({ group, onRemove }: { readonly group: string; readonly onRemove: () => void }) {
+interface GroupProps {
+  readonly group: string;
+  readonly onRemove: (client: ClientResource) => void;
+}
+
+function Group({ group, onRemove }: GroupProps) {
   const mayRemove = useMay('monitors:write');
   const [mayReadIncidents, mayReadRouting] = [useMay('incidents:read'), useMayList()];
   const period = usePeriod(RANGE);
   const list = useMonitorList(RANGE);
   const all = list.data ?? [];
   const members = all.filter((one) => one.group === group);
-  const parts = useClientParts(group, all);
+  const [clients, parts] = [useClients(), useParts()];
   if (list.data === null) return <LoadState of={list} />;
   const over = <Link to={paths.overview}>Monitors</Link>;
   if (members.length === 0) {
     return (
       <>
         <PageHead over={over} title={<bdi>{group}</bdi>} />
-        <Empty>No monitor is in this group. It may have been renamed.</Empty>
+        <Empty>No monitor is in this group. It may have been renamed. A client without monitors is under <Link to={paths.clients}>Clients</Link>.</Empty>
       </>
     );
   }
-  const { channels, pages, slas } = parts.data ?? {};
-  const isClient = [channels, pages, slas].some((part) => (part?.own.length ?? 0) > 0);
-  const { tone, words } = list.error === null ? headlineOf(countStates(members)) : STALE;
+  const owners = listOwners(clients.data ?? [], members);
+  const client = owners.length === 1 ? owners[0] : undefined;
+  const isNobodys = clients.data !== null && members.every((one) => one.client === undefined);
+  const target = client ? { client } : isNobodys && { group };
   return (
     <>
       <PageHead
         over={over}
         title={<bdi>{group}</bdi>}
         lead={
-          <p>
-            <Mark tone={tone} label="" size={14} /> {words} · {plural(members.length, 'monitor')}
-          </p>
+          <>
+            <Health members={members} isStale={list.error !== null} />
+            {owners.map(({ id }) => (
+              <p key={id}>
+                Client: <ClientLink id={id} />
+              </p>
+            ))}
+          </>
         }
         actions={
           <>
             <Actions group={group} members={members} />
-            {parts.data !== null && <SetUpButton group={group} parts={parts.data} />}
-            {mayRemove && isClient && (
-              <button type="button" aria-haspopup="dialog" onClick={onRemove}>
+            {target && parts.data !== null && <SetUpButton target={target} parts={parts.data} />}
+            {mayRemove && client && (
+              <button type="button" aria-haspopup="dialog" onClick={() => onRemove(client)}>
                 Remove client
               </button>
             )}
@@ -87,11 +97,11 @@ function Group({ group, onRemove }: { readonly group: string; readonly onRemove:
       <ErrorMessage error={list.error} retry={list.reload} />
       <QuietTimes members={members} all={all} />
       <LoadState of={parts} />
-      {parts.data !== null && <ClientCards group={group} parts={parts.data} />}
+      {client && parts.data !== null && <ClientCards client={client} parts={parts.data} />}
       <div className="filters">
         <PeriodControl period={period} />
       </div>
-      <GroupList key={group} group={group} period={period} />
+      <GroupList key={group} of={{ group }} period={period} />
       <div className="columns group-past">
         {mayReadIncidents && <GroupIncidents group={group} period={period} />}
         {mayReadRouting && <GroupNotified members={members} />}

@@ -12,6 +12,7 @@ import { useMonitorNames } from '../api/overview.ts';
 import { namesOf } from '../model/selector.ts';
 import { plural, duration } from '../model/words.ts';
 import { Facts } from '../parts/basics.tsx';
+import { ClientLink } from '../parts/client.tsx';
 import { heartbeatFacts } from './heartbeat.tsx';
 import { useEscalations, useRecipients } from '../recipients/recipients.ts';
 
@@ -49,7 +50,7 @@ interface ConfigurationProps {
 }
 
 export function Configuration({ monitor, hasRegions }: ConfigurationProps) {
-  const { check, owner, labels, runbook, dependsOn = [] } = monitor;
+  const { check, client, owner, labels, runbook, dependsOn = [] } = monitor;
   const { label, hint } = checkKindOf(check);
   const names = new Map(useRecipients());
   const escalation = useEscalations().find(({ id }) => id === labels[ESCALATION_LABEL])?.name;
@@ -59,6 +60,7 @@ export function Configuration({ monitor, hasRegions }: ConfigurationProps) {
       facts={[
         { name: 'Type', value: `${label} (${hint})` },
         ...(decodeType(check) === 'composite' ? [] : checkFacts(monitor, hasRegions)),
+        client !== undefined && { name: 'Client', value: <ClientLink id={client} /> },
         { name: 'Notifies', value: notified(monitor, names, escalation) },
         dependsOn.length > 0 && { name: 'Depends on', value: <Dependencies all={dependsOn} /> },
         pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },

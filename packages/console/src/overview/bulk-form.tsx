@@ -109,6 +109,12 @@ export function EditForm({
   );
 }
 
+function describePast(withPast: number, withoutPast: number): string {
+  if (withoutPast === 0) return 'with past incidents';
+  const rest = 'without the time with other clients';
+  return withPast === 0 ? rest : `${withPast} with past incidents and ${withoutPast} ${rest}`;
+}
+
 function Warnings({ published, carried }: Warned) {
   return (
     <>
@@ -118,10 +124,10 @@ function Warnings({ published, carried }: Warned) {
           ) too, or the next apply undoes that.
         </p>
       ))}
-      {published.map(({ page, title, monitors }) => (
+      {published.map(({ page, title, monitors, withoutPast = [] }) => (
         <p key={page} className="public-note" role="alert">
           This shows {plural(monitors.length, 'more monitor')} on the status page <bdi>{title}</bdi>
-          , with past incidents.
+          , {describePast(monitors.length - withoutPast.length, withoutPast.length)}.
         </p>
       ))}
     </>

@@ -75,6 +75,7 @@ const PAGES: readonly Command[] = [
   { words: 'Reports', to: paths.reports, icon: 'report', also: 'uptime sla' },
   { words: 'Evidence', to: paths.proofs, icon: 'seal', also: 'proofs verify' },
   { words: 'Your fingerprint', to: paths.proofs, icon: 'seal', also: 'root key contract customer' },
+  { words: 'Clients', to: paths.clients, icon: 'folder', also: 'customers agency' },
   { words: 'Traffic', to: paths.traffic, icon: 'pulse', also: 'requests golden signals' },
   { words: 'Deployments and gate', to: paths.deployments, icon: 'play' },
   { words: 'Status pages', to: paths.statusPages, icon: 'screen' },

@@ -33,29 +33,38 @@ export function useAction() {
 type ActProps = Omit<ButtonHTMLAttributes<HTMLButtonElement>, 'onClick'> & {
   readonly work: () => Promise<void>;
   readonly children: ReactNode;
-  /** A confirmation prompt, for irreversible actions. */
-  readonly confirm?: string | undefined;
+  /** A confirmation prompt, for irreversible actions. A function finds it at the click, or null if none is needed. */
+  readonly confirm?: string | (() => Promise<string | null>) | undefined;
 };
 
 export function ActionButton({ work, confirm, children, ...rest }: ActProps) {
   const act = useAction();
-  const [isConfirming, setConfirming] = useState(false);
-  if (isConfirming && confirm !== undefined) {
+  const [question, setQuestion] = useState<string | null>(null);
+  const begin = (): void => {
+    if (typeof confirm === 'string') return setQuestion(confirm);
+    act.run(async () => {
+      const found = confirm ? await confirm() : null;
+      if (found === null) await work();
+      else setQuestion(found);
+    });
+  };
+  if (question !== null) {
+    const asked = typeof confirm === 'string' ? confirm : question;
     return (
-      <span className="asking" role="group" aria-label={confirm}>
-        <span>{confirm}</span>
+      <span className="asking" role="group" aria-label={asked}>
+        <span>{asked}</span>
         <button
           type="button"
           className="danger"
           autoFocus
           onClick={() => {
-            setConfirming(false);
+            setQuestion(null);
             act.run(work);
           }}
         >
           Yes
         </button>
-        <button type="button" onClick={() => setConfirming(false)}>
+        <button type="button" onClick={() => setQuestion(null)}>
           No
         </button>
       </span>
@@ -67,7 +76,7 @@ export function ActionButton({ work, confirm, children, ...rest }: ActProps) {
         type="button"
         {...rest}
         disabled={act.isBusy || rest.disabled === true}
-        onClick={() => (confirm === undefined ? act.run(work) : setConfirming(true))}
+        onClick={begin}
       >
         {children}
       </button>

@@ -7,7 +7,6 @@ import type {
 } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
-import { useMonitorNames } from '../api/overview.ts';
 import { RevealedByReports } from '../evidence/revealed.tsx';
 import { showToast } from '../model/toast.ts';
 import { Section } from '../parts/basics.tsx';
@@ -23,6 +22,8 @@ import { changeSla, hasTerms } from './sla-requests.ts';
 
 interface Props {
   readonly subject: Subject;
+  /** Of the subject. */
+  readonly name: string;
   readonly list: ReportList;
   /** Null for a deleted monitor, which cannot be reported every month. */
   readonly monthly: { readonly sla: SlaResource | null } | null;
@@ -41,14 +42,12 @@ const addMonthly = (subject: Subject, { channel, to }: ReportEmail) =>
   }));
 
 export function EmailNow(props: Props) {
-  const { subject, list } = props;
-  const nameOf = useMonitorNames();
-  const name = 'group' in subject ? `Group ${subject.group}` : nameOf(subject.monitor);
+  const { subject, name, list } = props;
   return (
     <Section title="Email this report">
       <p>
         <b>
-          <bdi>{name}</bdi>
+          <bdi>{'group' in subject ? `Group ${name}` : name}</bdi>
         </b>
         , {periodInWords(list, subject.timezone)}
       </p>

@@ -1,8 +1,10 @@
 /** The report of a period, as its readers will see it. */
 import { route } from '@trustmonitor/client';
 import type { ReportList, ReportSummary } from '@trustmonitor/protocol';
+import { useClientNames } from '../api/clients.ts';
 import { served } from '../base.ts';
 import { capitalised } from '../model/words.ts';
+import { setQuery } from '../navigation.tsx';
 import { Facts, Section } from '../parts/basics.tsx';
 import { Folded } from '../parts/fold.tsx';
 import { FramedPage } from '../parts/framed-page.tsx';
@@ -15,25 +17,40 @@ const PREVIEW =
 
 interface Props {
   readonly subject: Subject;
+  readonly name: string;
+  /** The client of a monitor. */
+  readonly client: string | undefined;
   readonly list: ReportList;
   readonly zone: string;
 }
 
-export function Preview({ subject, list, zone }: Props) {
+export function Preview({ subject, name, client, list, zone }: Props) {
   const { from, to, data } = list;
-  const only = 'group' in subject ? undefined : data[0];
+  const only = 'monitor' in subject ? data[0] : undefined;
   const signed = data.flatMap(({ signedAt }) => signedAt ?? []).toSorted();
   const signedAt = signed[data.length - 1];
   const address = served(route('/v1/reports/preview', { ...subject, from, to }));
   return (
     <Section
-      title={`${'group' in subject ? subject.group : only?.name}, ${periodInWords(list, zone)}`}
+      title={`${only?.name ?? name}, ${periodInWords(list, zone)}`}
       aside={signedAt === undefined ? PREVIEW : `Signed ${momentInWords(signedAt)}`}
     >
-      <FramedPage key={address} title="Report" address={address} />
+      <FramedPage key={address} title="Report" address={address} otherwise={client !== undefined && <ClientReport client={client} />} />
       <NoSender />
       {only !== undefined && <Appendix {...only} />}
     </Section>
+  );
+}
+
+/** It covers a monitor that has moved for the client's part of the month. */
+function ClientReport({ client }: { readonly client: string }) {
+  const open = (): void => setQuery({ client, monitor: null });
+  return (
+    <div className="actions">
+      <button type="button" onClick={open}>
+        Open report of <bdi>{useClientNames()(client)}</bdi>
+      </button>
+    </div>
   );
 }
 

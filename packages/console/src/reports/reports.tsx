@@ -1,8 +1,9 @@
-/** Uptime reports of any monitor or group and any month: preview, PDF, email, link and SLA. */
+/** Uptime reports of any monitor, group or client and any month: preview, PDF, email, link and SLA. */
 import { route } from '@trustmonitor/client';
-import type { MonitorUptime } from '@trustmonitor/protocol';
+import type { ClientResource, MonitorUptime } from '@trustmonitor/protocol';
 import { useRef } from 'react';
 import { get, getAll } from '../api/client.ts';
+import { useClients } from '../api/clients.ts';
 import { useMonitorList } from '../api/overview.ts';
 import { useResource, useRead } from '../api/resource.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
@@ -16,73 +17,102 @@ import { Preview } from './preview.tsx';
 import { SenderSelect } from './sender.tsx';
 import { SlaSections } from './sla.tsx';
 import { whenWitnessed } from '../evidence/download.ts';
-import { presentationOf, type Subject } from './requests.ts';
-import { readSla, type SlaSubject } from './sla-requests.ts';
+import { presentationOf, type Reported, type Subject } from './requests.ts';
+import { readSla } from './sla-requests.ts';
 import { FingerprintSection } from '../evidence/send-panel.tsx';
 import { SendReport } from './send-report.tsx';
+import { SubjectSelect } from './subject-select.tsx';
 import { serverNow } from '../model/server-time.ts';
 
 const MAX_MONITORS = 5_000;
+const YEAR_MONTHS = 12;
 /** In the address, instead of the SLA's. No page has this id. */
 const DEFAULT_SENDER = '-';
 
 export function ReportsPage() {
   const monitors = useMonitorList('1h');
-  const [first] = monitors.data ?? [];
+  const [present, removed] = [useClients(), useClients({ removed: true })];
+  const pending = [monitors, present, removed].find(({ data }) => data === null);
+  const clients = [...(present.data ?? []), ...(removed.data ?? [])];
+  const [[monitor], [client]] = [monitors.data ?? [], clients];
+  const first = monitor ? { monitor: monitor.monitor } : client && { client: client.id };
   return (
     <>
       <PageHead title="Reports" lead="Signed uptime reports that your customers can verify." />
-      <LoadState of={monitors} />
-      {monitors.data?.length === 0 && (
-        <Empty>
-          Nothing to report yet. <Link to={paths.newMonitor}>Add monitor</Link>
-        </Empty>
+      <LoadState of={pending ?? monitors} />
+      {!pending && !first && (
+        <>
+          <Empty>
+            Nothing to report yet. <Link to={paths.newMonitor}>Add monitor</Link>
+          </Empty>
+          <FingerprintSection />
+        </>
       )}
-      {monitors.data?.length === 0 && <FingerprintSection />}
-      {first !== undefined && <Reports monitors={monitors.data ?? []} first={first.monitor} />}
+      {!pending && first && <Reports monitors={monitors.data ?? []} clients={clients} first={first} />}
     </>
   );
 }
 
 interface Props {
   readonly monitors: readonly MonitorUptime[];
-  readonly first: string;
+  /** With the removed ones. */
+  readonly clients: readonly ClientResource[];
+  /** What is reported if the address names nothing. */
+  readonly first: Reported;
 }
 
 /** It has no data unless the subject can have an SLA. */
-function useMonthly(subject: SlaSubject, canHaveSla: boolean) {
+function useMonthly(subject: Reported, canHaveSla: boolean) {
   const key = `sla ${JSON.stringify(subject)}`;
   const read = async (signal: AbortSignal) => ({ key, sla: await readSla(subject, signal) });
   const monthly = useRead(canHaveSla ? key : null, read, { isCached: false });
   return { ...monthly, data: monthly.data?.key === key ? monthly.data : null };
 }
 
+type Member = Pick<MonitorUptime, 'group' | 'client'> & { readonly id: string };
+
+function covers(which: Reported, { id, group, client }: Member): boolean {
+  if ('client' in which) return client === which.client;
+  return 'group' in which ? group === which.group : id === which.monitor;
+}
+
 /** Only these are read whole, which takes seconds for thousands. A deleted monitor is not listed, and may be as old as any. */
-function useChosen(monitors: Props['monitors'], group: string | null, id: string) {
-  const isListed = monitors.some((one) =>
-    group === null ? one.monitor === id : one.group === group,
-  );
-  return useRead(JSON.stringify(['chosen', group, id]), async (signal) =>
-    isListed && group === null
-      ? [await get(route('/v1/monitors/{id}', { id }), signal)]
-      : getAll(
-          route('/v1/monitors', isListed && group !== null ? { group } : {}),
-          MAX_MONITORS,
-          signal,
-        ),
-  );
+function useChosen(monitors: Props['monitors'], which: Reported) {
+  const isListed = monitors.some((one) => covers(which, { ...one, id: one.monitor }));
+  return useRead(JSON.stringify(['chosen', which]), async (signal) => {
+    if (!isListed) return getAll('/v1/monitors', MAX_MONITORS, signal);
+    return 'monitor' in which
+      ? [await get(route('/v1/monitors/{id}', { id: which.monitor }), signal)]
+      : getAll(route('/v1/monitors', which), MAX_MONITORS, signal);
+  });
+}
+
+function readReported(query: URLSearchParams, { monitors, clients, first }: Props): Reported {
+  const [client, group, monitor] = [query.get('client'), query.get('group'), query.get('monitor')];
+  if (client !== null) return { client };
+  if (group === null) return monitor === null ? first : { monitor };
+  // A group that holds exactly a client's monitors has that client's report and SLA.
+  const members = monitors.filter((one) => one.group === group);
+  const owner = clients.find(({ id }) => members[0]?.client === id);
+  const isWhole = owner?.monitors.length === members.length;
+  return isWhole && members.every((one) => one.client === owner.id) ? { client: owner.id } : { group };
+}
+
+function findName(which: Reported, { monitors, clients }: Props): string {
+  if ('group' in which) return which.group;
+  return 'client' in which
+    ? (clients.find(({ id }) => id === which.client)?.name ?? which.client)
+    : (monitors.find(({ monitor }) => monitor === which.monitor)?.name ?? which.monitor);
 }
 
 /** The choice is in the address, so it can be bookmarked. What it leaves open is as in the SLA. */
-function useChoice({ monitors, first }: Props) {
+function useChoice(props: Props) {
   const query = useQuery();
-  const [group, id] = [query.get('group'), query.get('monitor') ?? first];
-  const chosen = useChosen(monitors, group, id);
-  const which = group === null ? { monitor: id } : { group };
-  const members = (chosen.data ?? []).filter((one) =>
-    group === null ? one.id === id : one.group === group,
-  );
-  const monthly = useMonthly(which, members.length > 0);
+  const which = readReported(query, props);
+  const chosen = useChosen(props.monitors, which);
+  const members = (chosen.data ?? []).filter((one) => covers(which, one));
+  const client = props.clients.find(({ id }) => 'client' in which && id === which.client);
+  const monthly = useMonthly(which, members.length > 0 || client?.removedAt === null);
   const spec = monthly.data?.sla?.spec;
   const zone = query.get('timezone') ?? spec?.timezone ?? 'UTC';
   const sender = query.get('sender') ?? spec?.statusPage;
@@ -91,6 +121,8 @@ function useChoice({ monitors, first }: Props) {
     ...presentationOf(zone, sender === DEFAULT_SENDER ? '' : sender),
   };
   const created = (chosen.data ?? []).map((one) => Date.parse(one.createdAt));
+  // The monitors of a removed client may be gone.
+  if (client?.removedAt) created.push(Date.parse(monthOf(Date.parse(client.removedAt), -YEAR_MONTHS)));
   const nowMs = wallTimeOf(serverNow(), zone);
   const months = monthsSince(wallTimeOf(Math.min(serverNow(), ...created), zone), nowMs);
   const wanted = months.find(([one]) => one === query.get('month')) ?? months[1];
@@ -133,11 +165,12 @@ function Reports(props: Props) {
     chosen.data !== null,
   );
   const { data } = reports;
+  const name = findName(subject, props);
   const senders = data?.senders ?? [];
   return (
     <>
       <div className="section form-row report-choice">
-        <SubjectSelect monitors={props.monitors} subject={subject} />
+        <SubjectSelect monitors={props.monitors} clients={props.clients} subject={subject} />
         <Select
           label="Month"
           value={month}
@@ -158,6 +191,8 @@ function Reports(props: Props) {
             <Preview
               key={JSON.stringify(monthly.data?.sla?.spec)}
               subject={subject}
+              name={name}
+              client={'monitor' in subject ? members[0]?.client : undefined}
               list={data}
               zone={zone}
             />
@@ -167,6 +202,7 @@ function Reports(props: Props) {
           <SendReport
             key={path}
             subject={subject}
+            name={name}
             list={data}
             monthly={monthly.data}
             onSigned={onSigned}
@@ -187,34 +223,4 @@ function Reports(props: Props) {
       )}
     </>
   );
-}
-
-function SubjectSelect({
-  monitors,
-  subject,
-}: Pick<Props, 'monitors'> & { readonly subject: Subject }) {
-  const groups = [...new Set(monitors.flatMap(({ group }) => group || []))].sort();
-  const uses = new Map<string, number>();
-  for (const { name } of monitors) uses.set(name, (uses.get(name) ?? 0) + 1);
-  const options = new Map<string, string>([
-    ...groups.map((group) => [`group:${group}`, `Group: ${group}`] as const),
-    ...monitors.map(
-      ({ monitor: id, name }) =>
-        [`monitor:${id}`, uses.get(name) === 1 ? name : `${name} (${id})`] as const,
-    ),
-  ]);
-  const [kind, name] = 'group' in subject ? ['group', subject.group] : ['monitor', subject.monitor];
-  const value = `${kind}:${name}`;
-  if (!options.has(value)) options.set(value, name);
-  const choose = (option: string): void => {
-    const at = option.indexOf(':');
-    setQuery({
-      group: null,
-      monitor: null,
-      timezone: null,
-      sender: null,
-      [option.slice(0, at)]: option.slice(at + 1),
-    });
-  };
-  return <Select label="Monitor or group" value={value} options={[...options]} onValue={choose} />;
 }

@@ -14,9 +14,9 @@ import { ZoneSelect } from '../parts/zone-select.tsx';
 import { useMay } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
 import { KeepResults } from './keep-results.tsx';
-import { presentationOf } from './requests.ts';
+import { presentationOf, type Reported } from './requests.ts';
 import { SenderSelect } from './sender.tsx';
-import { changeSla, type SlaSubject } from './sla-requests.ts';
+import { changeSla } from './sla-requests.ts';
 
 interface Draft {
   readonly credits: readonly { readonly below: string; readonly credit: string }[];
@@ -65,9 +65,9 @@ function specOf({ credits, minCoverage, agreed, keepResults, timezone, statusPag
 }
 
 interface Props {
-  readonly subject: SlaSubject;
-  /** The monitor, or any of the group's. */
-  readonly monitor: MonitorResource;
+  readonly subject: Reported;
+  /** The monitor, or any that it covers. A client may have none. */
+  readonly monitor: MonitorResource | undefined;
   readonly spec: Sla | null;
   /** A monthly email without terms has these too. */
   readonly shown: ReportPresentation;
@@ -99,7 +99,7 @@ export function SlaForm({ subject, monitor, spec, shown, senders, onSaved }: Pro
             {...PERCENT}
             {...field('minCoverage')}
           />
-          {'monitor' in subject && (
+          {monitor && 'monitor' in subject && (
             <Agreed monitor={monitor} stored={spec?.agreedRevisions ?? []} {...field('agreed')} />
           )}
         </fieldset>
@@ -107,7 +107,7 @@ export function SlaForm({ subject, monitor, spec, shown, senders, onSaved }: Pro
           <legend>Monthly report</legend>
           <ZoneSelect {...field('timezone')} />
           <SenderSelect senders={senders} {...field('statusPage')} />
-          <KeepResults monitor={monitor.id} {...field('keepResults')} />
+          {monitor && <KeepResults monitor={monitor.id} {...field('keepResults')} />}
         </fieldset>
         {mayWrite && (
           <div className="actions">

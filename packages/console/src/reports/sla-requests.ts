@@ -1,9 +1,9 @@
-/** Reads and writes the SLA of a monitor or of a group, which the forms treat alike. */
+/** Reads and writes the SLA of a monitor, a group or a client, which the forms treat alike. */
 import { route } from '@trustmonitor/client';
-import { newIdOf, type NamedSlaResource, type Sla, type SlaResource } from '@trustmonitor/protocol';
-import { getAll, getOptional, hasStatus, remove, write } from '../api/client.ts';
-
-export type SlaSubject = { readonly monitor: string } | { readonly group: string };
+import { type NamedSlaResource, type Sla, type SlaResource } from '@trustmonitor/protocol';
+import { get, getAll, getOptional, hasStatus, remove, write } from '../api/client.ts';
+import { freeIdOf } from '../model/new-id.ts';
+import type { Reported } from './requests.ts';
 
 /** `owner` is that of the file that holds it. */
 export type ShownSla = SlaResource & { readonly owner?: string | null };
@@ -12,12 +12,19 @@ const MAX_SLAS = 5_000;
 
 const ownPath = (id: string) => route('/v1/monitors/{id}/sla', { id });
 
-const selectsJust = (group: string, { spec: { selector } }: NamedSlaResource): boolean =>
-  JSON.stringify(selector) === JSON.stringify({ groups: [group] });
+type Several = Exclude<Reported, { monitor: string }>;
+
+const findSla = (all: readonly NamedSlaResource[], subject: Several) =>
+  all.find(({ spec: { client, selector } }) =>
+    'client' in subject
+      ? client === subject.client
+      : JSON.stringify(selector) === JSON.stringify({ groups: [subject.group] }),
+  );
 
 function toTerms({
   id: _id,
   name: _name,
+  client: _client,
   selector: _selector,
   credits = [],
   ...terms
@@ -25,10 +32,9 @@ function toTerms({
   return { credits, ...terms };
 }
 
-export async function readSla(subject: SlaSubject, signal?: AbortSignal): Promise<ShownSla | null> {
-  if ('group' in subject) {
-    const all = await getAll('/v1/slas', MAX_SLAS, signal);
-    const found = all.find((one) => selectsJust(subject.group, one));
+export async function readSla(subject: Reported, signal?: AbortSignal): Promise<ShownSla | null> {
+  if (!('monitor' in subject)) {
+    const found = findSla(await getAll('/v1/slas', MAX_SLAS, signal), subject);
     return found === undefined ? null : { ...found, spec: toTerms(found.spec) };
   }
   try {
@@ -42,31 +48,32 @@ export async function readSla(subject: SlaSubject, signal?: AbortSignal): Promis
 type Change = (stored: Sla) => Sla | null;
 
 /** The terms and the monthly email are one resource, so each form changes its part of the newest. Null deletes it. */
-export async function changeSla(subject: SlaSubject, change: Change): Promise<void> {
-  if ('group' in subject) return changeGroupSla(subject.group, change);
+export async function changeSla(subject: Reported, change: Change): Promise<void> {
+  if (!('monitor' in subject)) return changeNamedSla(subject, change);
   const spec = change((await readSla(subject))?.spec ?? { credits: [] });
   const path = ownPath(subject.monitor);
   await (spec === null ? remove(path) : write('PUT', path, spec));
 }
 
-async function changeGroupSla(group: string, change: Change): Promise<void> {
+async function changeNamedSla(subject: Several, change: Change): Promise<void> {
   const all = await getAll('/v1/slas', MAX_SLAS);
-  const stored = all.find((one) => selectsJust(group, one));
+  const stored = findSla(all, subject);
   const terms = change(stored === undefined ? { credits: [] } : toTerms(stored.spec));
-  const spec = terms && {
-    ...terms,
-    name: stored?.spec.name ?? group,
-    selector: { groups: [group] },
-  };
   if (stored !== undefined) {
     const path = route('/v1/slas/{id}', { id: stored.id });
-    await (spec === null ? remove(path) : write('PUT', path, spec));
-  } else if (spec !== null) {
-    let id = newIdOf(group);
-    const taken = new Set(all.map((one) => one.id));
-    for (let n = 2; taken.has(id); n += 1) id = newIdOf(`${group.slice(0, 50)} ${n}`);
-    await write('POST', '/v1/slas', { ...spec, id });
+    const { name, selector } = stored.spec;
+    await (terms === null ? remove(path) : write('PUT', path, { ...terms, name, selector }));
+  } else if (terms !== null) {
+    const covered = await describeCovered(subject);
+    const id = freeIdOf(covered.name, all.map((one) => one.id));
+    await write('POST', '/v1/slas', { ...terms, ...covered, id });
   }
+}
+
+async function describeCovered(subject: Several) {
+  if ('group' in subject) return { name: subject.group, selector: { groups: [subject.group] } };
+  const { id: client, name, selector = {} } = await get(route('/v1/clients/{id}', { id: subject.client }));
+  return { name, client, selector };
 }
 
 export const hasTerms = ({ credits, minCoverage, agreedRevisions, keepResults }: Sla): boolean =>

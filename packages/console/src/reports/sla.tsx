@@ -1,4 +1,4 @@
-/** The monthly email and the SLA of a monitor or a group. */
+/** The monthly email and the SLA of a monitor, a group or a client. */
 import { IMPORT_OWNER, type MonitorResource, type ReportSender } from '@trustmonitor/protocol';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { MonthlyEmail } from './monthly-email.tsx';
@@ -8,7 +8,7 @@ import { hasTerms, type ShownSla } from './sla-requests.ts';
 
 interface Props {
   readonly subject: Subject;
-  /** The monitor, or the group's. */
+  /** The monitor, or those of the group or the client. */
   readonly monitors: readonly MonitorResource[];
   readonly sla: ShownSla | null;
   readonly senders: readonly ReportSender[];
@@ -17,7 +17,6 @@ interface Props {
 
 export function SlaSections({ subject, monitors, sla, senders, onSaved }: Props) {
   const [monitor] = monitors;
-  if (monitor === undefined) return null;
   const { email, ...terms } = sla?.spec ?? { credits: [] };
   const spec = sla !== null && (email === undefined || hasTerms(terms)) ? terms : null;
   return (
@@ -33,9 +32,9 @@ export function SlaSections({ subject, monitors, sla, senders, onSaved }: Props)
         onSaved={onSaved}
       />
       <Section title="SLA" aside="With an SLA, each month is signed an hour after it ends.">
-        {'group' in subject && (
+        {!('monitor' in subject) && (
           <p className="muted">
-            It applies to each monitor of the group, also to those that you add later. A monitor’s
+            It applies to each monitor of the {'group' in subject ? 'group' : 'client'}, also to those that you add later. A monitor’s
             own credits come first.
           </p>
         )}

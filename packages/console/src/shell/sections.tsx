@@ -23,11 +23,12 @@ const SECTIONS: readonly Section[] = [
     icon: 'overview',
     tabs: [
       [paths.overview, 'Overview'],
+      [paths.clients, 'Clients'],
       [paths.check, 'Run a check'],
       [paths.deployments, 'Deployments'],
       [paths.traffic, 'Traffic'],
     ],
-    details: ['monitor', 'new-monitor', 'editor', 'monitor-group', 'import'],
+    details: ['monitor', 'new-monitor', 'editor', 'monitor-group', 'client', 'import'],
   },
   {
     title: 'Alerts',

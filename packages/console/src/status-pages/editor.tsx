@@ -1,19 +1,17 @@
 /** Edits a status page in place, as visitors see it. */
 import { route } from '@trustmonitor/client';
-import type { StatusPage } from '@trustmonitor/protocol';
+import { mayShow, type StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { getVersioned, putVersioned, write } from '../api/client.ts';
 import { useMonitorList } from '../api/overview.ts';
 import { useAll, useRead } from '../api/resource.ts';
 import { ChangeList } from '../changes/history.tsx';
-import { RevealedByMonitors } from '../evidence/revealed.tsx';
 import {
   chooseId,
   restoreQuestion,
   shownGroups,
   withChanges,
   withGroup,
-  type Member,
   type PageChanges,
 } from './page-draft.ts';
 import { Link, navigate } from '../navigation.tsx';
@@ -25,6 +23,7 @@ import { useMay } from '../session.tsx';
 import { LogoField } from './logo.tsx';
 import { PageGroups } from './groups.tsx';
 import { PageOptions } from './options.tsx';
+import { Publication, readPublication, usePublication } from './publication.tsx';
 import { served } from '../base.ts';
 import { showError, showToast } from '../model/toast.ts';
 import { Badges } from './badges.tsx';
@@ -80,15 +79,16 @@ interface ChangesProps {
 
 function PageChangeList({ stored: { page, etag }, onRestored }: ChangesProps) {
   const mayWrite = useMay('pages:write');
-  const { data } = useMonitorList('24h');
+  const confirm = async (spec: unknown): Promise<string | null> =>
+    restoreQuestion(page, spec as StatusPage, await readPublication(spec as StatusPage));
   return (
     <div className="page-changes">
       <Section title="Changes">
         <ChangeList
           path={route('/v1/status-pages/{id}', { id: page.id })}
-          mayRestore={mayWrite && data !== null}
+          mayRestore={mayWrite}
           version={etag}
-          confirm={(spec) => restoreQuestion(page, spec as StatusPage, data ?? [])}
+          confirm={confirm}
           onRestored={onRestored}
         />
       </Section>
@@ -117,8 +117,9 @@ function Editor({ initial: given }: { readonly initial: Read }) {
   const form = useUnsavedPage(initial);
   const { page } = form.values;
   const { data } = useMonitorList('24h');
+  const publication = usePublication(initial.etag === null ? null : page.id, page);
   // Status pages omit paused monitors.
-  const monitors = (data ?? []).filter(({ state }) => state !== 'paused');
+  const monitors = (data ?? []).filter((one) => one.state !== 'paused' && mayShow(page, one));
   const others = useAll('/v1/status-pages', 500).data ?? [];
   const id = initial.etag === null ? chooseId(page, others) : page.id;
   const act = useAction();
@@ -162,12 +163,12 @@ function Editor({ initial: given }: { readonly initial: Read }) {
       <PageOptions
         page={page}
         id={id}
+        client={page.client === undefined ? publication.data?.client : page.client}
         accent={accent}
         change={change}
         stored={initial.etag === null ? null : initial.page}
       />
-      <NewlyRevealed page={page} stored={initial.page} monitors={data ?? []} />
-      <NewlyShown page={page} stored={initial.page} monitors={monitors} />
+      <Publication page={page} publication={publication} />
       <ErrorMessage error={act.error} />
       <Buttons
         page={page}
@@ -239,45 +240,5 @@ function Buttons({ page, isStored, isBusy, onSave }: ButtonsProps) {
         <a href={served(`/status/${page.id}/`)}>{isDraft ? 'Preview draft' : 'View page'}</a>
       )}
     </div>
-  );
-}
-
-interface RevealedProps {
-  readonly page: StatusPage;
-  readonly stored: StatusPage;
-  readonly monitors: readonly Member[];
-}
-
-/** The monitors that visitors cannot see yet, and will. */
-function NewlyShown({ page, stored, monitors }: RevealedProps) {
-  const membersOf = ({ groups }: StatusPage) =>
-    shownGroups(groups, monitors).flatMap(({ members }) => members);
-  const isOpening =
-    stored.draft === true || (stored.access ?? 'public') !== (page.access ?? 'public');
-  const before = new Set(isOpening ? [] : membersOf(stored).map(({ monitor }) => monitor));
-  const added = membersOf(page).filter(({ monitor }) => !before.has(monitor));
-  const isDraft = page.draft === true;
-  if (added.length === 0 && !isDraft) return null;
-  const names = added.map(({ monitor, name }) => page.names?.[monitor] ?? name).join(', ');
-  return (
-    <p className="public-note">
-      {isDraft && 'This is a draft: only your team can see it. '}
-      {added.length > 0 &&
-        `${isDraft ? 'Publishing' : 'Saving'} shows visitors these monitors, with their past incidents: ${names}.`}
-    </p>
-  );
-}
-
-/** The monitors whose evidence saving would publish for the first time. */
-function NewlyRevealed({ page, stored, monitors }: RevealedProps) {
-  const published = ({ evidence, groups }: StatusPage) =>
-    evidence === true ? shownGroups(groups, monitors).flatMap(({ members }) => members) : [];
-  const before = new Set(published(stored).map(({ monitor }) => monitor));
-  const added = published(page).filter(({ monitor }) => !before.has(monitor));
-  if (added.length === 0) return null;
-  return (
-    <Section title="What the evidence reveals">
-      <RevealedByMonitors monitors={added.map(({ monitor, name }) => ({ id: monitor, name }))} />
-    </Section>
   );
 }

@@ -16,6 +16,7 @@ import { PageFooter } from './footer.tsx';
 import { LogoField } from './logo.tsx';
 import { VISIBILITIES, optionsOf } from './labels.ts';
 import { Section } from '../parts/basics.tsx';
+import { ClientSelect } from '../parts/client.tsx';
 import { Moment } from '../parts/time.tsx';
 import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
 import { served } from '../base.ts';
@@ -28,6 +29,8 @@ interface OptionsProps {
   readonly id: string;
   /** Null for a new page. */
   readonly stored: StatusPage | null;
+  /** The id of the client that it has, or gets when it is saved. */
+  readonly client: string | null | undefined;
   readonly accent: string;
   readonly change: (changes: PageChanges) => void;
 }
@@ -262,7 +265,7 @@ function describeListing(page: StatusPage): string {
   }
 }
 
-function Access({ page, id, stored, change }: OptionsProps) {
+function Access({ page, id, client, stored, change }: OptionsProps) {
   const { access = 'public', password } = page;
   const hasPassword = stored?.access === 'password';
   const isRestricted = access !== 'public' && (access !== stored?.access || password !== undefined);
@@ -278,6 +281,11 @@ function Access({ page, id, stored, change }: OptionsProps) {
             onValue={(text) => change({ id: text })}
           />
         )}
+        <ClientSelect
+          hint="A client’s page shows only that client’s monitors."
+          value={client}
+          onValue={(chosen) => change({ client: chosen })}
+        />
         <Select
           label="Visible to"
           hint={describeListing(page)}

@@ -7,6 +7,7 @@ import {
   orderInGroup,
   selectsMonitors,
   type MonitorUptime,
+  type PagePublication,
   type Selector,
   type StatusPage,
 } from '@trustmonitor/protocol';
@@ -150,7 +151,7 @@ export function moveGroup(groups: Groups, from: number, by: 1 | -1): Groups {
 export function restoreQuestion(
   stored: StatusPage,
   version: StatusPage,
-  monitors: readonly Member[],
+  { shown }: Pick<PagePublication, 'shown'>,
 ): string | null {
   if (version.draft === true) return null;
   if (stored.draft === true) return 'This version is published. Publish it?';
@@ -159,12 +160,8 @@ export function restoreQuestion(
     return `This version has other access: ${access}. Restore it?`;
   if (readVisibility(version) === 'public' && readVisibility(stored) === 'link')
     return 'This version is listed at /status, for anyone to see. Restore it?';
-  const membersOf = ({ groups }: StatusPage) =>
-    shownGroups(groups, monitors).flatMap(({ members }) => members);
-  const before = new Set(membersOf(stored).map(({ monitor }) => monitor));
-  const added = membersOf(version).filter(({ monitor }) => !before.has(monitor));
-  if (added.length > 0)
-    return `This version also shows ${added.map(({ name }) => name).join(', ')}. Restore it?`;
+  if (shown.length > 0)
+    return `This version also shows ${shown.map(({ name }) => name).join(', ')}. Restore it?`;
   return version.evidence === true && stored.evidence !== true
     ? 'This version publishes evidence, with the addresses of its monitors. Restore it?'
     : null;

@@ -1,6 +1,6 @@
 /** Posts a status update on a measured or declared incident, starting from a template. */
 import { route } from '@trustmonitor/client';
-import type { OngoingIncident, UpdatePhase } from '@trustmonitor/protocol';
+import type { AffectedClient, OngoingIncident, UpdatePhase } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { useFirstPage, useResource } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
@@ -48,9 +48,10 @@ export function PostUpdate({ incident, isDeclared = false, phase: first, onDone 
   const text = form.values.text ?? template;
   const pages = useFirstPage(route('/v1/status-pages', { limit: 1 }));
   const hasPage = pages.data?.length !== 0;
-  const entries = useEntries(isDeclared ? null : incident).data?.data.filter(
-    ({ draft }) => draft !== true,
-  );
+  const audience = useEntries(isDeclared ? null : incident).data;
+  const published = audience?.data.filter(({ draft }) => draft !== true);
+  const entries = published?.filter(({ reached }) => reached);
+  const waiting = listWaiting(published ?? [], audience?.clients ?? []);
   const submit = async (): Promise<void> => {
     await write('POST', '/v1/status-updates', { incident, text, ...(phase && { phase }) });
     showToast(hasPage && entries?.length !== 0 ? 'Update posted.' : 'Update saved.');
@@ -83,12 +84,27 @@ export function PostUpdate({ incident, isDeclared = false, phase: first, onDone 
         onValue={form.field('text').onValue}
         required
       />
+      {waiting.length > 0 && (
+        <p className="warn">
+          No update yet for <bdi>{waiting.join(', ')}</bdi>, whom this one does not reach.{' '}
+          <Link to={paths.group(incident)}>Open incident group</Link>
+        </p>
+      )}
       <div className="actions">
         <Submit>Publish</Submit>
         <Cancel onClick={close} />
       </div>
     </ActionForm>
   );
+}
+
+/** The clients, and the pages of no client, that have no update and will not get this one. */
+function listWaiting(entries: readonly OngoingIncident[], clients: readonly AffectedClient[]) {
+  const pages = entries.flatMap(({ client, page, pageTitle = page, ...rest }) =>
+    client === undefined ? { ...rest, name: pageTitle } : [],
+  );
+  const waiting = [...clients, ...pages].filter(({ reached, updates }) => !reached && updates === 0);
+  return [...new Set(waiting.map(({ name }) => name))];
 }
 
 /** `entries` is undefined where they are not known. */

@@ -9,6 +9,7 @@ import type { Fields } from '../model/fields.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { ClientTag } from '../parts/client.tsx';
 import { YamlForm } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -65,7 +66,7 @@ function PageList() {
               <b>
                 <bdi>{title}</bdi>
               </b>{' '}
-              <VisibilityTag page={rest} />
+              <VisibilityTag page={rest} /> <ClientTag id={rest.client} />
               <p>
                 <a href={served(pagePath({ id, ...rest }))}>{served(pagePath({ id, ...rest }))}</a>
                 {domain !== undefined && (

@@ -1,7 +1,8 @@
-/** What a group's client gets: a channel, a status page and a monthly report. */
+/** What a client gets: a channel, a status page and a monthly report. */
 import {
   pagePath,
   type Channel,
+  type ClientResource,
   type NamedSlaResource,
   type StatusPage,
 } from '@trustmonitor/protocol';
@@ -15,67 +16,60 @@ import { sendingInWords } from '../reports/months.ts';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { VisibilityTag } from '../status-pages/visibility-tag.tsx';
-import type { ClientParts, Related } from './client-parts.ts';
+import type { Parts } from './client-parts.ts';
 
 interface CardsProps {
-  readonly group: string;
-  readonly parts: ClientParts;
+  readonly client: ClientResource;
+  readonly parts: Parts;
 }
 
-export function ClientCards({ group, parts: { channels, pages, slas } }: CardsProps) {
+const pickIn = <T extends { readonly id: string }>(all: readonly T[], ids: readonly string[]) =>
+  all.filter(({ id }) => ids.includes(id));
+
+export function ClientCards({ client, parts: { channels, pages, slas } }: CardsProps) {
   return (
     <div className="group-parts">
-      {channels !== null && <ChannelCard {...channels} />}
-      {pages !== null && <PageCard {...pages} />}
-      {slas !== null && <ReportCard {...slas} group={group} />}
+      {channels !== null && <ChannelCard all={channels} own={pickIn(channels, client.channels)} />}
+      {pages !== null && <PageCard own={pickIn(pages, client.statusPages)} />}
+      {slas !== null && <ReportCard own={pickIn(slas, client.slas)} client={client.id} />}
     </div>
   );
 }
 
-interface CardProps {
-  readonly title: string;
-  /** The names of those that have monitors of other groups too. */
-  readonly shared: readonly string[];
-  readonly children: ReactNode;
-}
-
-function Card({ title, shared, children }: CardProps) {
+function Card({ title, children }: { readonly title: string; readonly children: ReactNode }) {
   return (
     <Section title={title}>
-      <div className="group-part">
-        {children}
-        {shared.length > 0 && (
-          <p className="muted">
-            Shared with other monitors: <bdi>{shared.join(', ')}</bdi>.
-          </p>
-        )}
-      </div>
+      <div className="group-part">{children}</div>
     </Section>
   );
 }
 
+interface Own<T> {
+  readonly own: readonly T[];
+}
+
 const ignore = (): void => undefined;
 
-function ChannelCard({ all, own, shared }: Related<Channel>) {
+function ChannelCard({ all, own }: Own<Channel> & { readonly all: readonly Channel[] }) {
   return (
-    <Card title="Channel" shared={shared.map(({ id }) => id)}>
+    <Card title="Channel">
       {own.map((one) => (
         <ChannelLine key={one.id} channel={one} all={all} reload={reloadAll} onFailing={ignore} />
       ))}
       <p className="muted">
         {own.length === 0
-          ? 'No channel is limited to this group.'
-          : 'Gets the outages and recoveries of this group, and nothing else.'}
+          ? 'This client has no channel.'
+          : 'Gets the outages and recoveries of this client’s monitors, and nothing else.'}
       </p>
     </Card>
   );
 }
 
-function PageCard({ own, shared }: Related<StatusPage>) {
+function PageCard({ own }: Own<StatusPage>) {
   const mayWrite = useMay('pages:write');
   return (
-    <Card title="Status page" shared={shared.map(({ title }) => title)}>
-      {own.length === 0 && <p className="muted">No status page shows only this group.</p>}
+    <Card title="Status page">
+      {own.length === 0 && <p className="muted">This client has no status page.</p>}
       {own.map((page) => {
         const { id, title, domain } = page;
         const url =
@@ -97,15 +91,11 @@ function PageCard({ own, shared }: Related<StatusPage>) {
   );
 }
 
-function ReportCard({
-  own,
-  shared,
-  group,
-}: Related<NamedSlaResource> & { readonly group: string }) {
+function ReportCard({ own, client }: Own<NamedSlaResource> & { readonly client: string }) {
   const emailed = own.filter(({ spec }) => spec.email !== undefined);
   return (
-    <Card title="Monthly report" shared={shared.map(({ spec }) => spec.name)}>
-      {emailed.length === 0 && <p className="muted">This group’s report is not emailed.</p>}
+    <Card title="Monthly report">
+      {emailed.length === 0 && <p className="muted">This client’s report is not emailed.</p>}
       {emailed.map(({ id, spec, next, deliveries }) => (
         <div key={id}>
           <p>Emailed every month to {spec.email?.to.join(', ')}.</p>
@@ -120,7 +110,7 @@ function ReportCard({
             ))}
         </div>
       ))}
-      <Link to={`${paths.reports}?${new URLSearchParams({ group }).toString()}`}>Open report</Link>
+      <Link to={paths.clientReport(client)}>Open report</Link>
     </Card>
   );
 }

@@ -1,5 +1,6 @@
 /** What a client will see. The server renders each part with the code that renders the real one. */
 import { route } from '@trustmonitor/client';
+import type { Selector } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
@@ -9,7 +10,7 @@ import { Choice, LoadState } from '../parts/basics.tsx';
 import { FramedPage } from '../parts/framed-page.tsx';
 import { useSettled } from '../parts/settled.ts';
 import { monthOf } from '../reports/months.ts';
-import type { Part } from './set-up-plan.ts';
+import { nameOf, type Part, type Target } from './set-up-plan.ts';
 
 const TABS: readonly (readonly [Part, string])[] = [
   ['page', 'Status page'],
@@ -18,25 +19,29 @@ const TABS: readonly (readonly [Part, string])[] = [
 ];
 
 interface Props {
-  readonly group: string;
+  readonly target: Target;
   readonly title: string;
   readonly chosen: readonly Part[];
 }
 
-export function ClientPreview({ group, chosen, ...props }: Props) {
+export function ClientPreview({ target, chosen, ...props }: Props) {
   const [wanted, setWanted] = useState<Part>('page');
-  const title = useSettled(props.title).trim() || group.slice(0, 100);
-  const tabs = TABS.filter(([part]) => chosen.includes(part));
+  const title = useSettled(props.title).trim() || nameOf(target).slice(0, 100);
+  const subject = 'group' in target ? target : { client: target.client.id };
+  const only = 'group' in target ? { groups: [target.group] } : { monitors: target.client.monitors.slice(0, 1) };
+  // Messages and reports are about monitors.
+  const hasMonitors = only.monitors?.length !== 0;
+  const tabs = TABS.filter(([part]) => chosen.includes(part) && (hasMonitors || part === 'page'));
   const [shown] = tabs.find(([part]) => part === wanted) ?? tabs[0] ?? [];
   if (shown === undefined) return null;
-  const page = served(route('/v1/status-page-preview', { group, title }));
-  const report = served(route('/v1/reports/preview', { group, month: monthOf(serverNow()) }));
+  const page = served(route('/v1/status-page-preview', { ...subject, title }));
+  const report = served(route('/v1/reports/preview', { ...subject, month: monthOf(serverNow()) }));
   return (
     <section className="client-preview" aria-label="What the client sees">
       <h3>What the client sees</h3>
       <Choice label="Preview" value={shown} options={tabs} onValue={setWanted} />
       {shown === 'page' && <FramedPage key={page} title="Status page" address={page} />}
-      {shown === 'channel' && <Messages group={group} />}
+      {shown === 'channel' && <Messages only={only} />}
       {shown === 'report' && (
         <>
           <FramedPage key={report} title="Report" address={report} />
@@ -47,9 +52,9 @@ export function ClientPreview({ group, chosen, ...props }: Props) {
   );
 }
 
-function Messages({ group }: Pick<Props, 'group'>) {
-  const sample = useRead(`sample ${group}`, () =>
-    write('POST', '/v1/channel-samples', { only: { groups: [group] } }),
+function Messages({ only }: { readonly only: Selector }) {
+  const sample = useRead(`sample ${JSON.stringify(only)}`, () =>
+    write('POST', '/v1/channel-samples', { only }),
   );
   if (sample.data === null) return <LoadState of={sample} />;
   return (
@@ -71,7 +76,7 @@ function Messages({ group }: Pick<Props, 'group'>) {
         </div>
       ))}
       <p className="muted">
-        This outage is an example. The channel gets only this group’s outages and recoveries. You
+        This outage is an example. The channel gets only this client’s outages and recoveries. You
         are paged as before.
       </p>
     </>

@@ -1,6 +1,6 @@
-/** Removes a group's client: shows what goes and what stays, and then offers the last report. */
+/** Removes a client: shows what goes and what stays, and then offers the last report. */
 import { route } from '@trustmonitor/client';
-import type { ClientPart, ClientRemoval } from '@trustmonitor/protocol';
+import type { ClientPart, ClientRemoval, ClientResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { reloadAll, useRead } from '../api/resource.ts';
@@ -21,7 +21,7 @@ const SETTLE_MS = 4_000;
 const MOST_MONITORS = 5;
 
 interface Props {
-  readonly group: string;
+  readonly client: ClientResource;
   readonly onClose: () => void;
 }
 
@@ -29,35 +29,35 @@ interface Removed extends ClientRemoval {
   readonly settled: Promise<void>;
 }
 
-export function RemoveDialog({ group, onClose }: Props) {
+export function RemoveDialog({ client, onClose }: Props) {
   const [removed, setRemoved] = useState<Removed | null>(null);
   const leave = (): void => {
     onClose();
     reloadAll();
-    navigate(paths.overview);
+    navigate(paths.clients);
   };
-  const name = <bdi>{group}</bdi>;
+  const name = <bdi>{client.name}</bdi>;
   return (
     <Dialog
       title={removed === null ? <>Remove the client {name}</> : <>{name} is removed</>}
       onClose={removed === null ? onClose : leave}
     >
       {removed === null ? (
-        <RemoveForm group={group} onClose={onClose} onRemoved={setRemoved} />
+        <RemoveForm client={client} onClose={onClose} onRemoved={setRemoved} />
       ) : (
-        <LastReports group={group} removed={removed} onClose={leave} />
+        <LastReports client={client} removed={removed} onClose={leave} />
       )}
     </Dialog>
   );
 }
 
 function RemoveForm({
-  group,
+  client,
   onClose,
   onRemoved,
 }: Props & { readonly onRemoved: (removed: Removed) => void }) {
   const [deleteMonitors, setDeleteMonitors] = useState(false);
-  const input = { group, deleteMonitors, includeOwned: true };
+  const input = { client: client.id, deleteMonitors, includeOwned: true };
   const preview = useRead(`removal of ${JSON.stringify(input)}`, () =>
     write('POST', '/v1/client-removals', { ...input, dryRun: true }),
   );
@@ -125,17 +125,17 @@ function PartList({
   );
 }
 
-function LastReports({ group, removed, onClose }: Props & { readonly removed: Removed }) {
+function LastReports({ client, removed, onClose }: Props & { readonly removed: Removed }) {
   const { lastReports, email, settled } = removed;
   type Period = Omit<Removed['lastReports'][number], 'month'>;
   const save = async (period: Period): Promise<void> => {
     await settled;
-    await download(route('/v1/reports/pdf', { group, ...period }));
+    await download(route('/v1/reports/pdf', { client: client.id, ...period }));
   };
   const send = async (period: Period): Promise<void> => {
     if (email === null) return;
     await settled;
-    const body = { group, ...period, email };
+    const body = { client: client.id, ...period, email };
     const { deliveries } = await whenWitnessed(() => write('POST', '/v1/report-emails', body));
     const failed = deliveries.filter(({ error }) => error !== null);
     if (failed.length > 0)

@@ -1,6 +1,7 @@
-/** Gives a group's client a channel, a status page and a monthly report, in one transaction. */
+/** Gives a client a channel, a status page and a monthly report, in one transaction. */
 import { useState, type ReactNode } from 'react';
 import { Unchecked, write } from '../api/client.ts';
+import { useClients } from '../api/clients.ts';
 import { reloadAll } from '../api/resource.ts';
 import { ChannelInput } from '../channels/channel-input.tsx';
 import { fieldsOf, kinds } from '../channels/channels.ts';
@@ -16,26 +17,26 @@ import { Cancel, useFields, type Bind } from '../parts/form.tsx';
 import { Picker } from '../parts/picker.tsx';
 import { faultsOf } from '../parts/written-fields.tsx';
 import { paths } from '../routes.ts';
-import type { ClientParts } from './client-parts.ts';
+import type { Parts } from './client-parts.ts';
 import { ClientPreview } from './client-preview.tsx';
-import { planSetUp, type Part, type SetUp } from './set-up-plan.ts';
+import { nameOf, planSetUp, type Part, type SetUp, type Target } from './set-up-plan.ts';
 
 interface Props {
-  readonly group: string;
-  readonly parts: ClientParts;
-  /** The parts that the group does not have yet. */
+  readonly target: Target;
+  readonly parts: Parts;
+  /** The parts that the client does not have yet. */
   readonly missing: readonly Part[];
   readonly onClose: () => void;
 }
 
 export function SetUpDialog(props: Props) {
-  const { group, onClose } = props;
+  const { target, onClose } = props;
   const title = (
     <>
-      Set up <bdi>{group}</bdi> as a client
+      Set up <bdi>{nameOf(target)}</bdi> as a client
     </>
   );
-  if (isSelectableGroup(group)) {
+  if ('client' in target || isSelectableGroup(target.group)) {
     return (
       <Dialog title={title} className="client-setup" onClose={onClose}>
         <SetUpForm {...props} />
@@ -59,8 +60,8 @@ type Plan = ReturnType<typeof planSetUp>;
 
 /** Sends the test only once the server has accepted the whole plan, so that a typo elsewhere sends none. */
 async function apply(plan: Plan, testsFirst: boolean): Promise<void> {
-  const { changes } = await write('POST', '/v1/plan', new Unchecked(plan));
-  const taken = changes.find(({ action }) => action !== 'create');
+  const { resources = [] } = await write('POST', '/v1/plan', new Unchecked(plan));
+  const taken = resources.find(({ action }) => action !== 'create');
   if (taken !== undefined) {
     reloadAll();
     throw new Error(`Nothing is saved, because ${taken.id} was created meanwhile. Try again.`);
@@ -73,8 +74,9 @@ async function apply(plan: Plan, testsFirst: boolean): Promise<void> {
   await write('POST', '/v1/apply', new Unchecked(plan));
 }
 
-function useSetUp({ group, parts, missing }: Props) {
-  const channels = parts.channels?.all ?? [];
+function useSetUp({ target, parts, missing }: Props) {
+  const channels = parts.channels ?? [];
+  const clients = [useClients().data, useClients({ removed: true }).data];
   // A client's own mail server must not carry the reports of others.
   const mailers = channels
     .filter(({ type, only }) => type === 'email' && only === undefined)
@@ -84,22 +86,23 @@ function useSetUp({ group, parts, missing }: Props) {
     chosen: possible,
     type: 'slack',
     texts: {},
-    title: group.slice(0, 100),
+    title: nameOf(target).slice(0, 100),
     mailer: mailers[0] ?? '',
     recipients: [],
   });
   const chosen = possible.filter((part) => values.chosen.includes(part));
   const existing = {
     channel: channels,
-    page: parts.pages?.all ?? [],
-    report: parts.slas?.all ?? [],
+    page: parts.pages ?? [],
+    report: parts.slas ?? [],
+    client: clients.flatMap((some) => some ?? []),
   };
-  const plan = planSetUp(group, { ...values, chosen }, existing);
+  const plan = planSetUp(target, { ...values, chosen }, existing);
   return { values, field, mailers, possible, chosen, plan };
 }
 
 function SetUpForm(props: Props) {
-  const { group, missing, onClose } = props;
+  const { target, missing, onClose } = props;
   const { values, field, mailers, possible, chosen, plan } = useSetUp(props);
   const [testsFirst, setTestsFirst] = useState(true);
   const act = useAction();
@@ -108,7 +111,7 @@ function SetUpForm(props: Props) {
     await apply(plan, testsFirst);
     reloadAll();
     onClose();
-    showToast(`Set up ${group}.`);
+    showToast(`Set up ${nameOf(target)}.`);
   };
   const choice = (part: Part) => ({
     isOffered: possible.includes(part),
@@ -153,7 +156,7 @@ function SetUpForm(props: Props) {
           <Cancel onClick={onClose} />
         </div>
       </form>
-      <ClientPreview group={group} title={values.title} chosen={chosen} />
+      <ClientPreview target={target} title={values.title} chosen={chosen} />
     </div>
   );
 }

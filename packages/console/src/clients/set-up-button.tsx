@@ -3,27 +3,27 @@ import { useState } from 'react';
 import { hasScope } from '../model/scopes.ts';
 import { lazyPart } from '../parts/lazy.tsx';
 import { useSession } from '../session.tsx';
-import type { ClientParts } from './client-parts.ts';
-import type { Part } from './set-up-plan.ts';
+import type { Parts } from './client-parts.ts';
+import type { Part, Target } from './set-up-plan.ts';
 
 const SetUpDialog = lazyPart(async () => (await import('./set-up-dialog.tsx')).SetUpDialog);
 
 const SCOPES = ['monitors:write', 'channels:write', 'pages:write'] as const;
 
 interface Props {
-  readonly group: string;
-  readonly parts: ClientParts;
+  readonly target: Target;
+  readonly parts: Parts;
 }
 
-/** Renders nothing if the group has all three parts, or if the user may not create them. */
-export function SetUpButton({ group, parts }: Props) {
+/** Renders nothing if the client has all three parts, or if the user may not create them. */
+export function SetUpButton({ target, parts }: Props) {
   const { scopes } = useSession();
   const [isOpen, setOpen] = useState(false);
-  const { channels, pages, slas } = parts;
+  const { channels = [], statusPages = [], slas = [] } = 'client' in target ? target.client : {};
   const missing: Part[] = [
-    ...(channels?.own.length === 0 ? (['channel'] as const) : []),
-    ...(pages?.own.length === 0 ? (['page'] as const) : []),
-    ...(slas?.own.length === 0 ? (['report'] as const) : []),
+    ...(channels.length === 0 ? (['channel'] as const) : []),
+    ...(statusPages.length === 0 ? (['page'] as const) : []),
+    ...(slas.length === 0 ? (['report'] as const) : []),
   ];
   if (missing.length === 0 || !SCOPES.every((scope) => hasScope(scopes, scope))) return null;
   return (
@@ -37,7 +37,7 @@ export function SetUpButton({ group, parts }: Props) {
         Set up client
       </button>
       {isOpen && (
-        <SetUpDialog group={group} parts={parts} missing={missing} onClose={() => setOpen(false)} />
+        <SetUpDialog target={target} parts={parts} missing={missing} onClose={() => setOpen(false)} />
       )}
     </>
   );
