@@ -84,7 +84,7 @@ export {
   secretPartsOf,
 } from './check-definitions/looks-secret.ts';
 export { withoutCredentials } from './check-definitions/without-credentials.ts';
-export * from './resources/group-page.ts';
+export * from './resources/client-page.ts';
 export * from './resources/page-path.ts';
 export * from './resources/page-subscribers.ts';
 export * from './resources/status-page.ts';

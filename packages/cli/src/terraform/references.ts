@@ -6,7 +6,7 @@ import { KINDS } from './resource-types.ts';
 import type { Session } from './session.ts';
 import type { Input } from './values.ts';
 
-type Target = 'recipient' | 'channel' | 'monitor' | 'rotation' | 'team' | 'user';
+type Target = 'recipient' | 'channel' | 'client' | 'monitor' | 'rotation' | 'team' | 'user';
 
 /**
  * By kind, the places that the server requires to exist, without positions in lists. It cannot be asked
@@ -14,6 +14,7 @@ type Target = 'recipient' | 'channel' | 'monitor' | 'rotation' | 'team' | 'user'
  */
 const REFERENCES: Readonly<Record<string, Readonly<Record<string, Target>>>> = {
   monitor: {
+    client: 'client',
     'alerts.notify': 'recipient',
     dependsOn: 'monitor',
     vendor: 'monitor',
@@ -22,7 +23,9 @@ const REFERENCES: Readonly<Record<string, Readonly<Record<string, Target>>>> = {
   slo: { 'alerts.notify': 'recipient' },
   rotation: { people: 'user', fallback: 'channel' },
   personal_channel: { person: 'user' },
-  status_page: { 'updates.channel': 'channel' },
+  channel: { client: 'client' },
+  sla: { client: 'client' },
+  status_page: { client: 'client', 'updates.channel': 'channel' },
   routing: { notify: 'recipient', 'escalate.notify': 'recipient' },
   escalation: { notify: 'recipient', 'escalate.notify': 'recipient' },
   region: { team: 'team' },

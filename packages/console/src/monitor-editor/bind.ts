@@ -1,10 +1,12 @@
 /** Connects the inputs of the monitor form to its draft. */
 import type { Draft } from '../model/draft.ts';
+import type { Fields } from '../model/fields.ts';
 import type { WrittenProps } from '../parts/written-fields.tsx';
 
 export interface FormProps extends WrittenProps {
   readonly draft: Draft;
-  readonly onChange: (changes: Partial<Draft>) => void;
+  /** `fields` are written together with the draft. */
+  readonly onChange: (changes: Partial<Draft>, fields?: Fields) => void;
 }
 
 export type PartProps = Pick<FormProps, 'draft' | 'onChange'> & Partial<Pick<FormProps, 'errorAt'>>;

@@ -135,11 +135,11 @@ function useMonitor({ name, initial: given, format }: EditorProps) {
     resets: 0,
   }));
   const aside = kept.resets === form.resets ? kept.aside : {};
-  const writeForm = (changes: Partial<Draft>): void => {
+  const writeForm = (changes: Partial<Draft>, fields: Fields = {}): void => {
     const next = changedDraft(draft, changes);
     setTyped({ draft: next, resets: form.resets });
     const isOtherType = next.type !== draft.type;
-    const written = applyDraft({ ...form.written, ...(isOtherType && aside[next.type]) }, next);
+    const written = applyDraft({ ...withFields(form.written, fields), ...(isOtherType && aside[next.type]) }, next);
     if (isOtherType) {
       const byType = { ...aside, [next.type]: {}, [draft.type]: leftBehind(form.written, written) };
       setKept({ aside: byType, resets: form.resets });
@@ -192,7 +192,7 @@ function Editor(props: EditorProps) {
         ) : (
           <EditorForm
             key={form.resets}
-            isNew={id === null}
+            id={id}
             isBlank={isBlank}
             draft={draft}
             written={written}

@@ -10,6 +10,7 @@ import { Answer, MustContain } from './answer.tsx';
 import { bind, type FormProps, type PartProps } from './bind.ts';
 import { BrowserEditor } from './browser-steps.tsx';
 import { MeantSilent, MonitorNotify, Reminders } from './channels.tsx';
+import { MonitorClient } from './client.tsx';
 import { DependsOn } from './depends-on.tsx';
 import { HeartbeatFields } from './heartbeat.tsx';
 import { HttpOptions } from './http.tsx';
@@ -40,12 +41,14 @@ const MODES = [
 ] as const;
 
 interface EditorFormProps extends FormProps {
-  readonly isNew: boolean;
+  /** Null for a new monitor. */
+  readonly id: string | null;
   /** Nothing is entered yet, so it asks only for the address or a type. */
   readonly isBlank: boolean;
 }
 
-export function EditorForm({ isNew, isBlank, ...props }: EditorFormProps) {
+export function EditorForm({ id, isBlank, ...props }: EditorFormProps) {
+  const isNew = id === null;
   const { draft, onChange, written } = props;
   const kind = kindOf(draft.type);
   // The type follows the address until it is chosen, or has settings that another would drop.
@@ -77,14 +80,16 @@ export function EditorForm({ isNew, isBlank, ...props }: EditorFormProps) {
               <MustContain {...props} />
             )}
           </div>
-          {kind !== undefined && <Sections {...props} of={props} kind={kind} />}
+          {kind !== undefined && <Sections {...props} id={id} of={props} kind={kind} />}
         </>
       )}
     </div>
   );
 }
 
-function Sections({ of, kind, ...props }: FormProps & KindProps) {
+type Identified = Pick<EditorFormProps, 'id'>;
+
+function Sections({ id, of, kind, ...props }: FormProps & KindProps & Identified) {
   const { steps, request, fields = {} } = kind.editor ?? {};
   const Steps = steps && STEP_EDITORS[steps];
   const isProbed = kind.isPushed !== true;
@@ -108,7 +113,7 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
       <MeantSilent {...of} />
       {Steps && <Steps {...of} />}
       <div>
-        <Grouping {...props} kind={kind} />
+        <Grouping {...props} id={id} kind={kind} />
         {request !== undefined && <HttpOptions of={of} block={request} />}
         {usesField(kind, 'quorum') && <VotingFields {...props} kind={kind} />}
         {usesField(kind, 'confirm') && (
@@ -235,7 +240,7 @@ function WarningFields({ of, kind, ...props }: FormProps & KindProps) {
   );
 }
 
-function Grouping({ kind, ...props }: FormProps & Pick<KindProps, 'kind'>) {
+function Grouping({ id, kind, ...props }: FormProps & Pick<KindProps, 'kind'> & Identified) {
   const { written, onWrite, errorAt } = props;
   const monitors = useMonitorList('1h').data ?? [];
   const groups = useId();
@@ -243,7 +248,7 @@ function Grouping({ kind, ...props }: FormProps & Pick<KindProps, 'kind'>) {
     <Fold
       of={props}
       title="Group, labels and SLO"
-      places={['/group', '/labels', '/slo', '/vendor']}
+      places={['/group', '/client', '/labels', '/slo', '/vendor']}
     >
       <div className="pair">
         <Field
@@ -259,6 +264,7 @@ function Grouping({ kind, ...props }: FormProps & Pick<KindProps, 'kind'>) {
           hint="such as 99.9, over 30 days"
         />
       </div>
+      <MonitorClient {...props} id={id} />
       <Suggestions id={groups} values={monitors.flatMap(({ group }) => group ?? [])} />
       <Pairs
         label="Labels"

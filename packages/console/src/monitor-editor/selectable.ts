@@ -14,5 +14,6 @@ export function selectableOf(id: string | null, written: Fields): PlacesQuery {
     name,
     group: textOf(written['group']),
     labels: Object.fromEntries(labels),
+    ...('client' in written && { client: textOf(written['client']) }),
   };
 }

@@ -1,13 +1,20 @@
 /** Says on which status pages a monitor is shown, or will be once it is saved. */
 import type { PlacesQuery, PublicPlace } from '@trustmonitor/protocol';
-import { useEffect, useState } from 'react';
 import { write } from '../api/client.ts';
 import { useLastSeen, useRead } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
+import { useSettled } from '../parts/settled.ts';
 import { paths } from '../routes.ts';
 
-/** Typing asks once, not at each key. */
-const SETTLE_MS = 200;
+/** Null asks nothing. */
+export function usePlaces(monitor: PlacesQuery | null) {
+  const { id, name, group, labels, client } = monitor ?? {};
+  const asked = useSettled(monitor ? JSON.stringify({ id, name, group, labels, client }) : '');
+  const read = useRead(asked === '' ? null : `places ${asked}`, () =>
+    write('POST', '/v1/public-places', JSON.parse(asked) as PlacesQuery),
+  );
+  return { ...read, data: useLastSeen(read) };
+}
 
 interface PlacesProps {
   readonly monitor: PlacesQuery;
@@ -15,20 +22,9 @@ interface PlacesProps {
   readonly isUnsaved?: boolean;
 }
 
-export function PublicPlaces({
-  monitor: { id, name, group, labels },
-  isUnsaved = false,
-}: PlacesProps) {
-  const json = JSON.stringify({ id, name, group, labels });
-  const [asked, setAsked] = useState(json);
-  useEffect(() => {
-    const timer = window.setTimeout(() => setAsked(json), SETTLE_MS);
-    return () => window.clearTimeout(timer);
-  }, [json]);
-  const read = useRead(`places ${asked}`, () =>
-    write('POST', '/v1/public-places', JSON.parse(asked) as PlacesQuery),
-  );
-  const places = useLastSeen(read)?.places;
+export function PublicPlaces({ monitor, isUnsaved = false }: PlacesProps) {
+  const read = usePlaces(monitor);
+  const places = read.data?.places;
   return (
     <div role="status">
       {read.error !== null && (

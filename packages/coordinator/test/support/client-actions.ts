@@ -38,7 +38,7 @@ const owning = ({ id, shape }: Client) => (shape.record === 'implied' ? {} : { c
 
 /** What makes a monitor the client's. */
 const placing = (client: Client) =>
-  isNamed(client) ? { client: client.id, group: null } : { group: client.group };
+  isNamed(client) ? { client: client.id, group: undefined } : { group: client.group };
 
 const now = () => formatTimestamp(Date.now());
 

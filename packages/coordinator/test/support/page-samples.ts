@@ -53,6 +53,7 @@ export async function pageSamples({ api, sql }: Awaited<ReturnType<typeof testNe
     'GET /v1/declared-incidents/{id}': at(`/v1/declared-incidents/${incident}`),
     'DELETE /v1/declared-incidents/{id}': at(`/v1/declared-incidents/${incident}`, 204),
     'POST /v1/public-places': at('/v1/public-places', 200, monitor),
+    'POST /v1/public-monitors': at('/v1/public-monitors', 200, { selectors: [{}] }),
     'GET /v1/status-pages/{id}/components': at(`${path}/components`),
     'GET /v1/status-pages/{id}/former-monitors': at(`${path}/former-monitors`),
     'DELETE /v1/status-pages/{id}/former-monitors/{monitor}': at(

@@ -14,6 +14,7 @@ export const MonitorUptime = Strict({
   address: Type.Optional(Type.String({ description: 'Its URL or host, which `q` searches too.' })),
   port: Type.Optional(Type.Integer({ description: 'The port of a host.' })),
   group: Nullable(Type.String()),
+  client: Type.Optional(Slug),
   labels: Type.Record(Type.String(), Type.String()),
   state: Type.Enum(['up', 'degraded', 'partial', 'down', 'unknown', 'pending', 'paused']),
   /** The active window that ends last. */

@@ -78,6 +78,8 @@ export type PagePeriod = (typeof PAGE_PERIODS)[number];
 export const BADGE_PERIODS = [1, 7, ...PAGE_PERIODS] as const;
 export type BadgePeriod = (typeof BADGE_PERIODS)[number];
 
+const MAX_GROUPS = 50;
+
 export const StatusPage = Strict({
   id: Slug,
   title: Line,
@@ -129,7 +131,7 @@ export const StatusPage = Strict({
     }),
   ),
   /** In the order of the page. A monitor is shown in the first group that selects it. */
-  groups: Type.Array(Group, { minItems: 1, maxItems: 50 }),
+  groups: Type.Array(Group, { minItems: 1, maxItems: MAX_GROUPS }),
   /** Public display names, by monitor id. */
   names: Type.Optional(Type.Record(Slug, Line)),
   details: Type.Optional(
@@ -303,8 +305,33 @@ export const PlacesQuery = Strict({
   name: Type.String({ maxLength: 1_000 }),
   group: Nullable(Type.String({ maxLength: 1_000 })),
   labels: Type.Record(Type.String(), Type.String()),
+  client: OwningClient,
 });
 export type PlacesQuery = Static<typeof PlacesQuery>;
+
+/** What decides which monitors a status page shows, and to whom. */
+export const PublicationQuery = Strict({
+  id: Type.Optional(Type.With(Slug, { description: 'Omit it for a new page.' })),
+  selectors: Type.Array(Selector, { maxItems: MAX_GROUPS, description: 'Those of its groups.' }),
+  ...Type.Pick(StatusPage, ['client', 'access', 'listed', 'evidence']).properties,
+});
+export type PublicationQuery = Static<typeof PublicationQuery>;
+
+export const PagePublication = Strict({
+  client: Type.With(Nullable(Slug), { description: 'The existing client that it would have.' }),
+  shown: Type.Array(
+    Strict({
+      id: Slug,
+      name: Type.String(),
+      hasPast: Type.Boolean({ description: 'False if its time with others stays hidden.' }),
+    }),
+    { description: 'The monitors that visitors cannot see yet.' },
+  ),
+  revealed: Type.Array(Strict({ id: Slug, name: Type.String() }), {
+    description: 'The monitors whose evidence visitors cannot download yet.',
+  }),
+});
+export type PagePublication = Static<typeof PagePublication>;
 
 /** A status page that shows a monitor. */
 export const PublicPlace = Strict({

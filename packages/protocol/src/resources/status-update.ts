@@ -143,6 +143,8 @@ export const StatusUpdatePreview = Strict({
   html: Type.String({ description: 'As status pages show it.' }),
 });
 
+const Reached = Type.Boolean({ description: 'Whether it would get an update on `incident`.' });
+
 /** An ongoing incident or announcement, as a status page shows it. */
 export const OngoingIncident = Strict({
   page: Slug,
@@ -159,5 +161,17 @@ export const OngoingIncident = Strict({
   draft: Type.Optional(Type.Boolean({ description: 'Its page is not published yet.' })),
   outages: Type.Optional(Type.Integer({ description: 'How many measured outages it stands for.' })),
   updates: Type.Optional(Type.Integer({ description: 'How many status updates it has.' })),
+  client: Type.Optional(Type.With(Slug, { description: 'The client of its page.' })),
+  reached: Type.Optional(Reached),
 });
 export type OngoingIncident = Static<typeof OngoingIncident>;
+
+/** A client with an outage in an incident group. */
+export const AffectedClient = Strict({
+  id: Slug,
+  name: Type.String(),
+  incident: Type.With(Uuid7, { description: 'Post an update on this one to reach the client.' }),
+  updates: Type.Integer({ description: 'How many status updates it has got.' }),
+  reached: Reached,
+});
+export type AffectedClient = Static<typeof AffectedClient>;

@@ -2,6 +2,7 @@
 import {
   CHECK_KINDS,
   OwnerName,
+  Slug,
   TrustMonitorError,
   Verdict,
   writtenText,
@@ -18,6 +19,7 @@ import { requireStorable } from './storable.ts';
 
 export const MonitorSelection = {
   group: Type.Optional(writtenText(Type.String({ maxLength: 200 }))),
+  client: Type.Optional(Slug),
   label: Type.Optional(
     Type.Array(writtenText(Type.String({ maxLength: 264, pattern: '^[^=]{1,63}=' })), {
       maxItems: 8,
@@ -64,6 +66,7 @@ export function filterOf(query: Selected, among: MonitorFilter['among']): Monito
     owner: query.owner ?? null,
     text: query.q ?? null,
     type: query.type,
+    client: query.client,
     among,
   };
 }

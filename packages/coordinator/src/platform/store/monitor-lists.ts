@@ -24,6 +24,7 @@ export interface MonitorFilter {
   /** Case-insensitive substring of the id, name, group or target. */
   readonly text: string | null;
   readonly type?: string | undefined;
+  readonly client?: string | undefined;
   /** The ids that the caller may see; null for all. */
   readonly among: readonly string[] | null;
 }
@@ -72,7 +73,8 @@ const FROM = `
    and ($7::text is null or strpos(lower(concat_ws(' ', m.id, r.definition ->> 'name',
          r.definition ->> 'group', ${CHECK_TYPE}, concat_ws(':', ${ADDRESS}, ${PORT}))), lower($7)) > 0)
    and ($8::text[] is null or m.id = any($8))
-   and ($9::text is null or $9 = ${CHECK_TYPE})`;
+   and ($9::text is null or $9 = ${CHECK_TYPE})
+   and ($10::text is null or m.client = $10)`;
 
 const valuesOf = (filter: MonitorFilter): unknown[] => [
   filter.group,
@@ -84,6 +86,7 @@ const valuesOf = (filter: MonitorFilter): unknown[] => [
   filter.text,
   filter.among,
   filter.type,
+  filter.client,
 ];
 
 /** One page: each monitor's id, and the key that it is sorted by. */
@@ -97,8 +100,8 @@ export async function selectMonitorPlaces(
   const [direction, sign] = isDescending ? ['desc', '<'] : ['asc', '>'];
   const { rows } = await db.query<ListCursor>(
     `select ${key} as key, m.id ${FROM}
-       and ($10::text is null or (${key}, m.id collate "C") ${sign} ($10, $11))
-     order by ${key} ${direction}, m.id collate "C" ${direction} limit $12`,
+       and ($11::text is null or (${key}, m.id collate "C") ${sign} ($11, $12))
+     order by ${key} ${direction}, m.id collate "C" ${direction} limit $13`,
     [...valuesOf(filter), after?.key ?? null, after?.id ?? null, limit],
   );
   return rows;
@@ -166,6 +169,7 @@ export interface MonitorRow {
   /** Its URL or host. */
   readonly address: string | null;
   readonly port: number | null;
+  readonly client: string | null;
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
   readonly teams: readonly string[];

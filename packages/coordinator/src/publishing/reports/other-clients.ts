@@ -34,7 +34,7 @@ const REASONS = {
   },
   move: {
     why: 'it belonged to another client for some of that time',
-    hint: 'Choose a period that begins after the move.',
+    hint: 'The report of its client covers only its time there. Or choose a period that begins after the move.',
   },
   maintenance: {
     why: 'its maintenance was announced together with that of another client',

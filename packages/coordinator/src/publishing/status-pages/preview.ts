@@ -4,16 +4,14 @@ import type { StatusPage } from '@trustmonitor/protocol';
 import { Markup, markup } from '../../platform/runtime/markup.ts';
 import { findOperatorLogo } from './definitions/logo.ts';
 import { loadView, type LoadDeps } from './load.ts';
-
-/** No stored page has this id, so the preview has no other page's declared incidents or former monitors. */
-const UNSAVED = '-';
+import { UNSAVED_PAGE } from './tables/status-pages-table.ts';
 
 export async function previewStatusPage(
   page: StatusPage,
   { database, clock, keyRings }: LoadDeps,
 ): Promise<{ readonly html: string; readonly policy: string }> {
   // For a draft, loading notes nothing as published.
-  const draft = { ...page, id: UNSAVED, draft: true };
+  const draft = { ...page, id: UNSAVED_PAGE, draft: true };
   const view = await loadView(database, draft, clock(), keyRings.members);
   // Loaded on demand, with the Markdown parser.
   const { indexPage } = await import('./render/page.ts');

@@ -1,5 +1,5 @@
 /** The preview of a group's status page is the page that its visitors then get. */
-import { makeGroupPage } from '@trustmonitor/protocol';
+import { makeClientPage } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 
@@ -28,7 +28,7 @@ test('it shows only the group, notes nothing as published, and equals the saved 
   expect(preview.text).not.toMatch(/cases|<b>Co|<script|<link/i);
   expect(await sql.rows('select from published_monitor')).toEqual([]);
 
-  const body = makeGroupPage('Bakery', 'crumb', TITLE);
+  const body = makeClientPage({ selector: { groups: ['Bakery'] } }, 'crumb', TITLE);
   await api.call('PUT', '/v1/status-pages/crumb', { body });
   const saved = await api.call('GET', '/status/crumb/');
   expect(preview.text).toContain(LOGO);

@@ -34,6 +34,7 @@ const BY_PATH: Readonly<Record<string, readonly [object, object?]>> = {
   '/v1/routing': [{ notify: ['ops'] }, { remindEvery: '1h' }],
   '/v1/silences/preview': [{ match: { monitors: ['checkout'] } }],
   '/v1/channel-samples': [{ only: { groups: ['Bakery'] } }],
+  '/v1/public-monitors': [{ client: 'bakery', selectors: [{ groups: ['Bakery'] }] }],
   '/v1/routing/preview': [{ monitor: 'checkout' }],
   '/v1/replay': [
     { monitor: { id: 'checkout', url: 'https://shop.example/', confirm: { after: '90s' } } },

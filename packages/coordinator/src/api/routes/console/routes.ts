@@ -15,6 +15,8 @@ export const CONSOLE_PATHS = [
   '/',
   '/monitors/*',
   '/groups/*',
+  '/clients',
+  '/clients/*',
   '/alerts',
   // Not `/alerts/*`, where sources send: a wrong method must not look like a success.
   '/alerts/past',

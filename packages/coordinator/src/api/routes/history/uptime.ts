@@ -101,6 +101,7 @@ function show(
     ...(row.address !== null && { address: row.address }),
     ...(row.port !== null && { port: row.port }),
     group,
+    ...(row.client !== null && { client: row.client }),
     labels: { ...labels },
     ...showTeams(row),
     state,

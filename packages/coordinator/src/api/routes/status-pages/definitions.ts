@@ -1,11 +1,14 @@
 /** Status page definitions. `files.ts` serves their content. */
 import {
+  AffectedClient,
   DomainCertificate,
   OngoingIncident,
   OwnerName,
   PageOf,
   PageQuery,
+  PagePublication,
   PlacesQuery,
+  PublicationQuery,
   PublicPlace,
   Slug,
   StatusPage,
@@ -21,6 +24,11 @@ import { endpoints, type Endpoints } from '../../http/endpoints.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { readCertificate } from '../../../publishing/status-pages/definitions/certificates.ts';
 import { readPlaces } from '../../../publishing/status-pages/definitions/places.ts';
+import { readPublication } from '../../../publishing/status-pages/definitions/publication.ts';
+import { readAffectedClients } from '../../../publishing/status-pages/view/affected-clients.ts';
+import { assignMonitors } from '../../../platform/clients/index.ts';
+import { notFound } from '../../../platform/runtime/input-errors.ts';
+import { selectSelectable } from '../../../platform/store/selectable-table.ts';
 import { readComponents } from '../../../publishing/status-pages/view/components.ts';
 import { readEntriesOf, readOngoing } from '../../../publishing/status-pages/view/ongoing.ts';
 import { filesToExport } from '../../../publishing/status-pages/export.ts';
@@ -28,7 +36,7 @@ import { requireStatusPage } from '../../../publishing/status-pages/definitions/
 import { selectStatusPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
 import { paginate, BY_SLUG } from '../../http/pagination.ts';
 import { etagOfState } from '../../http/preconditions.ts';
-import { pagesWithin } from '../../../publishing/status-pages/definitions/teams.ts';
+import { hasPage, pagesWithin } from '../../../publishing/status-pages/definitions/teams.ts';
 import { requireReach } from './updates.ts';
 import { ofPage } from './teams.ts';
 import { placeMonitors } from '../../../platform/teams/index.ts';
@@ -108,12 +116,19 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
     querystring: Strict({
       /** Instead, the entries that an update on this measured incident appears in, also resolved ones. */
       incident: Type.Optional(Uuid7),
+      group: Type.Optional(
+        Type.Boolean({
+          description:
+            'With `incident`: also the entries of its group that an update does not reach, and the affected clients.',
+        }),
+      ),
     }),
-    response: { 200: Strict({ data: Type.Array(OngoingIncident) }) },
+    response: { 200: Strict({ data: Type.Array(OngoingIncident), clients: Type.Optional(Type.Array(AffectedClient)) }) },
     handler: async (request) => {
-      const { incident } = request.query;
+      const { incident, group = false } = request.query;
       if (incident !== undefined) await requireReach(request, database, incident);
-      const among = await pagesWithin(database, reachIn(request));
+      const reach = reachIn(request);
+      const among = await pagesWithin(database, reach);
       const data: OngoingIncident[] = [];
       for (const page of await selectStatusPages(database, '', MAX_PAGES, null, among))
         data.push(
@@ -121,7 +136,9 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
             ? readOngoing(database, page, clock())
             : readEntriesOf(database, page, incident, clock()))),
         );
-      return { data };
+      if (incident === undefined || !group)
+        return { data: data.filter(({ reached }) => reached !== false) };
+      return { data, clients: reach.isLimited ? [] : await readAffectedClients(database, incident) };
     },
   });
 
@@ -144,11 +161,31 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
     summary:
       'List the status pages that show a monitor, or would once it is saved; changes nothing',
     body: PlacesQuery,
-    response: { 200: Strict({ places: Type.Array(PublicPlace) }) },
+    response: { 200: Strict({ places: Type.Array(PublicPlace), client: Type.Optional(Slug) }) },
     handler: async (request) => {
       const reach = reachIn(request);
-      const [monitor] = await placeMonitors(database, reach, [request.body]);
-      return { places: monitor && reach.has(monitor) ? await readPlaces(database, monitor) : [] };
+      const [placed] = await placeMonitors(database, reach, [request.body]);
+      if (placed === undefined || !reach.has(placed)) return { places: [] };
+      const [stored] = await selectSelectable(database, [placed.id]);
+      const monitor = (await assignMonitors(database))(placed, stored);
+      const { client } = monitor;
+      return { places: await readPlaces(database, monitor), ...(client && { client }) };
+    },
+  });
+
+  api.post('/v1/public-monitors', {
+    config: { isLong: true },
+    // It names any monitor of the caller's teams, as only a writer of pages could otherwise.
+    scope: 'pages:write',
+    teams: 'filtered',
+    summary: 'List the monitors that a status page would begin to show once it is saved; changes nothing',
+    body: PublicationQuery,
+    response: { 200: PagePublication },
+    handler: async (request) => {
+      const [{ body }, reach] = [request, reachIn(request)];
+      if (body.id !== undefined && !(await hasPage(database, reach, body.id)))
+        throw notFound(`status page ${body.id}`);
+      return readPublication(database, body, reach);
     },
   });
 }

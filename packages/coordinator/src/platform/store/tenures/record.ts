@@ -4,7 +4,7 @@ import type { Queryable } from '../database.ts';
 import { listOutletsOf, selectOutlets, type Outlet } from '../outlets-table.ts';
 import { SELECTABLE, type TeamMonitor } from '../selectable-table.ts';
 import { epochMs } from '../sql-time.ts';
-import { endEmptyGroups, joinGroups } from './groups-table.ts';
+import { endEmptyGroups, joinGroups, selectGroupId } from './groups-table.ts';
 import {
   beginTenure,
   selectTenures,
@@ -13,6 +13,7 @@ import {
   upsertTenures,
   type TenureRow,
 } from './tenures-table.ts';
+import { Tenures } from './tenures.ts';
 
 interface Revised extends TeamMonitor {
   readonly client: string | null;
@@ -82,6 +83,34 @@ export async function recordRevisions(tx: Queryable, ids: readonly string[]): Pr
     revised.flatMap((is) => revise(is, findGroupId(is.group), byMonitor.get(is.id) ?? [], outlets)),
   );
   if (earlier.length > 0) await endEmptyGroups(tx);
+}
+
+/** The tenures that these stored monitors would have if they were written so. It writes nothing. */
+export async function foreseeRevisions(
+  db: Queryable,
+  edited: readonly TeamMonitor[],
+): Promise<Tenures> {
+  const ids = edited.map(({ id }) => id);
+  const byMonitor = Map.groupBy(await selectTenures(db, ids), ({ id }) => id);
+  const outlets = await selectOutlets(db);
+  const groupIds = new Map<string | null, string>();
+  for (const name of new Set(edited.flatMap(({ group }) => group ?? [])))
+    groupIds.set(name, (await selectGroupId(db, name)) ?? name);
+  const all = edited.flatMap((monitor) => {
+    const stored = byMonitor.get(monitor.id) ?? [];
+    const before = stored.at(-1);
+    if (before === undefined) return [];
+    const next = { revision: before.revision + 1, atMs: Number.MAX_SAFE_INTEGER, before };
+    const is = { ...monitor, client: monitor.client ?? null, ...next };
+    const rows = revise(is, groupIds.get(is.group) ?? null, stored, outlets);
+    const { name, group, labels, teams } = monitor;
+    return rows.map((row) =>
+      row.endedAtMs === null
+        ? { ...before, ...row, name, group, labels, teams }
+        : { ...before, ...row, isHandedOn: true },
+    );
+  });
+  return new Tenures(all, outlets);
 }
 
 /** Gives the client the tenures that its selector matches and that have no client, and the past of those who never had one. */

@@ -66,7 +66,7 @@ export class Tenures {
   /** The labels by which outlets select. */
   readonly #labels: readonly string[];
 
-  private constructor(all: readonly StoredTenure[], outlets: readonly Outlet[]) {
+  constructor(all: readonly StoredTenure[], outlets: readonly Outlet[]) {
     this.#outlets = new Map(outlets.map((one) => [one.key, one]));
     for (const [id, stored] of Map.groupBy(all, (one) => one.id)) {
       const own: Tenure[] = [];
@@ -136,6 +136,10 @@ export class Tenures {
     return [always.fromMs, ...foreign.map(({ toMs }) => toMs)]
       .map((fromMs, i) => ({ fromMs, toMs: foreign[i]?.fromMs ?? always.toMs }))
       .filter(({ fromMs, toMs }) => fromMs < toMs);
+  }
+
+  isAllFor(reader: Reader, id: string): boolean {
+    return this.list(id).every((one) => this.#belongsTo(reader, one));
   }
 
   isFor(reader: Reader, id: string, atMs: number): boolean {

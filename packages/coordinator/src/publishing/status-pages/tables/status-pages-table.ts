@@ -26,6 +26,9 @@ import { COMPOSITE_IDS } from '../../../platform/store/composite-rules.ts';
 
 const PAGE = withClient('definition');
 
+/** No stored page has this id, so a preview has no other page's declared incidents or former monitors. */
+export const UNSAVED_PAGE = '-';
+
 export interface StoredPage {
   readonly page: StatusPage;
   readonly passwordDigest: string | null;

@@ -9,6 +9,7 @@ import {
   decideAudience,
   explains,
   type Reader,
+  type Tenure,
 } from '../../../platform/store/tenures/index.ts';
 
 interface GroupUpdates {
@@ -25,12 +26,13 @@ export async function readGroupUpdates(
   reader: Reader | null,
 ): Promise<GroupUpdates> {
   if (outages.length === 0) return { groups: new Map(), updates: new Map() };
+  return (await openGroupUpdates(db, outages))(outages, reader);
+}
+
+/** Returns what gives any of these outages their updates, for any reader. */
+export async function openGroupUpdates(db: Queryable, outages: readonly Uuid7[]) {
   const all = await selectWithUpdated(db, outages);
-  const [asked, places] = [new Set(outages), new Map(all.map((one) => [one.id, one]))];
-  const own = Map.groupBy(
-    all.filter(({ id }) => asked.has(id)),
-    ({ group }) => group,
-  );
+  const places = new Map(all.map((one) => [one.id, one]));
   const groups = new Map(all.map(({ id, group }) => [id, group]));
   const written = await selectUpdates(db, [...groups.keys()]);
   const updated = new Set(written.map(({ incident }) => groups.get(incident)));
@@ -39,6 +41,12 @@ export async function readGroupUpdates(
   const audiences = await selectAudiences(
     db,
     written.map(({ id }) => id),
+  );
+  return (some: readonly Uuid7[], reader: Reader | null): GroupUpdates => {
+  const asked = new Set(some);
+  const own = Map.groupBy(
+    some.flatMap((id) => places.get(id) ?? []),
+    ({ group }) => group,
   );
   const isWanted = ({ id, incident, at }: StatusUpdate): boolean => {
     const [member, atMs, audience] = [places.get(incident), Date.parse(at), audiences.get(id)];
@@ -57,6 +65,19 @@ export async function readGroupUpdates(
     groups,
     updates: Map.groupBy(updates, ({ incident }) => groups.get(incident) ?? incident),
   };
+  };
+}
+
+/** That of an update which is written now. */
+export const findLastTenure = (tenures: Tenures, outage: GroupPlace): Tenure | undefined =>
+  tenures.at(outage.monitor, clampToOutage(outage, Infinity));
+
+/** Whether an update on `member`, written now, would explain this outage of its group. */
+export function isReachedBy(tenures: Tenures, member: GroupPlace, outage: GroupPlace): boolean {
+  const [own, tenure] = [findLastTenure(tenures, member), findLastTenure(tenures, outage)];
+  if (outage === member || own === undefined || tenure === undefined) return outage === member;
+  const audience = decideAudience(tenures, own, [tenure]);
+  return explains(audience, tenure, outage.dependency === member.monitor);
 }
 
 /** Whether an update on `incident`, written now, would explain one of these outages on the page. */
@@ -69,17 +90,11 @@ export async function wouldExplain(
   const all = await selectWithUpdated(db, [incident, ...outages]);
   const member = all.find(({ id }) => id === incident);
   const tenures = await Tenures.read(db, [...new Set(all.map(({ monitor }) => monitor))]);
-  const findTenure = (one: GroupPlace) => tenures.at(one.monitor, clampToOutage(one, Infinity));
-  const own = member && findTenure(member);
-  return all.some((one) => {
-    if (one.group !== member?.group || !outages.includes(one.id)) return false;
-    if (!tenures.isFor({ page }, one.monitor, clampToOutage(one, Infinity))) return false;
-    const tenure = findTenure(one);
-    if (one === member || own === undefined || tenure === undefined) return one === member;
-    return explains(
-      decideAudience(tenures, own, [tenure]),
-      tenure,
-      one.dependency === member.monitor,
-    );
-  });
+  return all.some(
+    (one) =>
+      one.group === member?.group &&
+      outages.includes(one.id) &&
+      tenures.isFor({ page }, one.monitor, clampToOutage(one, Infinity)) &&
+      isReachedBy(tenures, member, one),
+  );
 }

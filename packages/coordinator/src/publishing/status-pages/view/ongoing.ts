@@ -28,7 +28,7 @@ export async function readOngoing(
     .map((story) => showEntry(page, story));
 }
 
-/** The entries that an update on a measured incident appears in, also past ones. */
+/** The entries that show the group of a measured incident, also past ones. */
 export async function readEntriesOf(
   db: Queryable,
   page: StatusPage,
@@ -50,16 +50,18 @@ export async function readEntriesOf(
     one.id === incident ? { ...one, isPlanned: false } : one,
   );
   const own = incidents.map(({ id }) => id).filter((id) => ids.has(id));
-  if (own.length === 0 || !(await wouldExplain(db, incident, own, page.id))) return [];
+  if (own.length === 0) return [];
+  const reached = await wouldExplain(db, incident, own, page.id);
   return storiesOf(pageView(page, { ...shown, incidents, windows: [], past: [] }, nowMs))
     .filter(({ outages }) => outages.some(({ id }) => ids.has(id)))
-    .map((story) => showEntry(page, story));
+    .map((story) => ({ ...showEntry(page, story), reached }));
 }
 
 const showEntry = (page: StatusPage, story: Story): OngoingIncident => ({
   page: page.id,
   pageTitle: page.title,
   ...(page.draft === true && { draft: true }),
+  ...(typeof page.client === 'string' && { client: page.client }),
   id: story.id,
   declared: isDeclared(story.source),
   title: story.title,
