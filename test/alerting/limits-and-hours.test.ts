@@ -57,7 +57,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('limits and hou
     await shows(/^Matches .*Refunds/);
     await review(page, 'forms-limited-channel');
     await press('Add channel');
-    await shows('only group Payments');
+    await shows('for Payments');
     expect((await api.call('GET', '/v1/channels/client')).body).toMatchObject({
       only: { groups: ['Payments'] },
     });

@@ -70,6 +70,8 @@ describe('a form', () => {
     if (!/^\/(v1|\.well-known)\//.test(pathname)) return route.fulfill(await fileOf(pathname));
     // Questions, which the form asks at any time.
     if (pathname === '/v1/public-places') return route.fulfill({ json: { places: [] } });
+    if (pathname === '/v1/public-monitors')
+      return route.fulfill({ json: { client: null, shown: [], revealed: [] } });
     if (pathname === '/v1/silences/preview')
       return route.fulfill({ json: { dependents: [], ofOtherTeams: false } });
     if (pathname === '/v1/routing/preview')

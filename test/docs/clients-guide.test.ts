@@ -149,10 +149,12 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       expect(await page.getByRole('button', { name: 'Set up client' }).count()).toBe(0);
       expect((await api.call('GET', `/status/${PAGE}/`)).text).toContain('Cake orders');
       expect((await api.call('GET', '/status')).status).toBe(404);
-      await page.reload();
+      await page.goto('/clients');
+      await page.getByRole('link', { name: 'Bakery' }).click();
+      await shows('Cake orders');
       await shows('All monitors up');
       await review(page, 'clients-group');
-      await photograph('client-group', 470);
+      await photograph('client-page', 620);
     });
 
     test('the editor of status pages does the same for the other client', async () => {
@@ -246,7 +248,8 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await shows(`Report sent to ${LAWYER}.`);
       await review(page, 'clients-removed');
       await press('Done');
-      await page.getByRole('link', { name: 'Open group Bakery' }).waitFor();
+      await page.getByRole('link', { name: 'Open last report of Law firm' }).waitFor();
+      await photograph('client-list', 420);
       expect(await listParts()).toEqual([[CHANNEL, 'mail'], [PAGE], ['bakery']]);
       expect(await listIds('monitors')).toEqual(BAKERY);
       expect(smtp.mails.filter(({ to }) => to.includes(LAWYER)).map(({ text }) => text)).toEqual([

@@ -52,7 +52,7 @@ describe('tofu', async () => {
     ...{ url, tokenUrl: url, notify: 'fixed', channels: 'fixed', fallback: 'fixed', team: 'fixed' },
     ...{ person: PERSON, people: PERSON, apiUrl: null, ical: null, domain: null },
     // These would depend on what is drawn for other monitors.
-    ...{ dependsOn: null, vendor: null },
+    ...{ dependsOn: null, vendor: null, client: null },
   };
   const host = '127.0.0.1';
   const checks: Input[] = [
@@ -79,6 +79,7 @@ describe('tofu', async () => {
     );
     const channel = { id: 'own', type: 'webhook', url };
     const bases: Record<string, Input[]> = {
+      client: [{ name: 'Drawn', selector: { groups: ['client'] } }],
       channel: channels.filter((one) => kind.check({ id: 'a', ...one }).length === 0),
       personal_channel: [{ person: PERSON, by: 'channel', channel }],
       rotation: [{ timezone: 'UTC', people: [PERSON], start: '2026-01-05T09:00' }],
@@ -105,7 +106,8 @@ describe('tofu', async () => {
     const file = { owner: 'drawn', monitors: [], [planKey]: [input] };
     const { status, body } = await api.call<PlanResult>('POST', '/v1/plan', file);
     if (status !== 200) return 'refused';
-    return [...body.changes, ...(body.slos ?? []), ...(body.resources ?? [])][0]?.action;
+    const own = (body.resources ?? []).filter((one) => one.kind === kind.name);
+    return [...body.changes, ...(body.slos ?? []), ...own][0]?.action;
   }
 
   async function drawAll(dice: Dice): Promise<Drawn[]> {

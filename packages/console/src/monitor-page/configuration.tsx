@@ -60,7 +60,7 @@ export function Configuration({ monitor, hasRegions }: ConfigurationProps) {
       facts={[
         { name: 'Type', value: `${label} (${hint})` },
         ...(decodeType(check) === 'composite' ? [] : checkFacts(monitor, hasRegions)),
-        client !== undefined && { name: 'Client', value: <ClientLink id={client} /> },
+        typeof client === 'string' && { name: 'Client', value: <ClientLink id={client} /> },
         { name: 'Notifies', value: notified(monitor, names, escalation) },
         dependsOn.length > 0 && { name: 'Depends on', value: <Dependencies all={dependsOn} /> },
         pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },

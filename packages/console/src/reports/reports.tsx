@@ -1,6 +1,6 @@
 /** Uptime reports of any monitor, group or client and any month: preview, PDF, email, link and SLA. */
 import { route } from '@trustmonitor/client';
-import type { ClientResource, MonitorUptime } from '@trustmonitor/protocol';
+import type { ClientResource, MonitorResource, MonitorUptime } from '@trustmonitor/protocol';
 import { useRef } from 'react';
 import { get, getAll } from '../api/client.ts';
 import { useClients } from '../api/clients.ts';
@@ -69,7 +69,7 @@ function useMonthly(subject: Reported, canHaveSla: boolean) {
   return { ...monthly, data: monthly.data?.key === key ? monthly.data : null };
 }
 
-type Member = Pick<MonitorUptime, 'group' | 'client'> & { readonly id: string };
+type Member = Pick<MonitorResource, 'id' | 'group' | 'client'>;
 
 function covers(which: Reported, { id, group, client }: Member): boolean {
   if ('client' in which) return client === which.client;
@@ -192,7 +192,7 @@ function Reports(props: Props) {
               key={JSON.stringify(monthly.data?.sla?.spec)}
               subject={subject}
               name={name}
-              client={'monitor' in subject ? members[0]?.client : undefined}
+              client={('monitor' in subject && members[0]?.client) || undefined}
               list={data}
               zone={zone}
             />

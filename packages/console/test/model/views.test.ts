@@ -208,18 +208,13 @@ test('restoring a status page asks before it shows visitors more', () => {
     groups: [{ name: 'All', select: { monitors } }],
     ...more,
   });
-  const monitors = ['shop', 'wiki'].map((id) => ({
-    monitor: id,
-    name: id,
-    group: null,
-    labels: {},
-    state: 'up' as const,
-  }));
-  const ask = (stored: StatusPage, version: StatusPage) =>
-    restoreQuestion(stored, version, monitors);
+  const ask = (stored: StatusPage, version: StatusPage, ...added: string[]) =>
+    restoreQuestion(stored, version, {
+      shown: added.map((id) => ({ id, name: id, hasPast: true })),
+    });
   expect(ask(page(['*']), page(['shop']))).toBeNull();
-  expect(ask(page(['shop']), page(['*'], { draft: true }))).toBeNull();
-  expect(ask(page(['shop']), page(['*']))).toContain('also shows wiki');
+  expect(ask(page(['shop']), page(['*'], { draft: true }), 'wiki')).toBeNull();
+  expect(ask(page(['shop']), page(['*']), 'wiki')).toContain('also shows wiki');
   expect(ask(page(['*'], { draft: true }), page(['*']))).toContain('Publish');
   expect(ask(page(['*'], { access: 'password' }), page(['*']))).toContain('public');
   expect(ask(page(['*']), page(['*'], { evidence: true }))).toContain('evidence');

@@ -44,8 +44,8 @@ test('a page from before is listed, and stays embedded when it is unlisted', () 
 
 test('restoring asks before it lists a page', () => {
   const unlisted = { ...PAGE, listed: false };
-  expect(restoreQuestion(unlisted, PAGE, [])).toContain('listed at /status');
-  expect(restoreQuestion(PAGE, unlisted, [])).toBeNull();
+  expect(restoreQuestion(unlisted, PAGE, { shown: [] })).toContain('listed at /status');
+  expect(restoreQuestion(PAGE, unlisted, { shown: [] })).toBeNull();
 });
 
 const MONITORS = Object.entries({ cakes: 'Bakery', bread: 'Bakery', cases: 'Law firm' }).map(

@@ -1,6 +1,7 @@
 /** The sections of a monitors file. Each resource is applied as a file of one entry. */
 import { at, checkItem, memberOf, schemaAt } from '@trustmonitor/import/monitors-file';
 import {
+  CLIENT_KIND,
   takesPings,
   MONITOR_KIND,
   monitorNameOf,
@@ -39,8 +40,10 @@ export function describeFiled(kind: ResourceKind): Kind {
     key: 'id',
     ...(kind.isNamed && { deriveId }),
     hasOwner: true,
+    // A new client with its id gets none of its past.
+    ...(kind === CLIENT_KIND && { isIrreplaceable: true }),
 
-    check: (input) => checkItem(kind, input, CHECKS),
+    check: (input) => checkItem(kind, spellOut(input), CHECKS),
     async show(session, id) {
       const shown = await (isPersonal
         ? session.call(async (api) =>
@@ -59,7 +62,7 @@ export function describeFiled(kind: ResourceKind): Kind {
         : compareAll(session, kind, [input]).then(([only = null]) => only),
     async write(session, { input, owner, previousOwner }) {
       const takeOver = previousOwner !== null && previousOwner !== owner;
-      const file = { owner, takeOver, monitors: [], [planKey]: [input] };
+      const file = { owner, takeOver, monitors: [], [planKey]: [spellOut(input)] };
       const { gaps = [] } = await session.call((api) => api.apply(file)).catch(rethrowInEntry);
       return { warnings: gaps.map(warnOfGap) };
     },
@@ -73,6 +76,10 @@ export function describeFiled(kind: ResourceKind): Kind {
       }),
   };
 }
+
+/** Terraform cannot tell null from an attribute that is not set, so an empty `client` stands for none. */
+const spellOut = (input: Input): Input =>
+  input['client'] === '' ? { ...input, client: null } : input;
 
 const hasPingUrl = ({ type = 'http' }: MonitorInput): boolean => takesPings({ type });
 
@@ -95,14 +102,16 @@ function findBatcher(session: Session) {
 /** What applying them would do, for any owner. */
 async function compareAll(
   session: Session,
-  { planKey }: ResourceKind,
+  { name, planKey }: ResourceKind,
   inputs: readonly Input[],
 ): Promise<(Comparison | null)[]> {
   const { owner } = session;
-  const file = { owner, keepOwners: true, monitors: [], [planKey]: inputs };
+  const file = { owner, keepOwners: true, monitors: [], [planKey]: inputs.map(spellOut) };
   const result = await session.call((api) => api.plan(file)).catch(rethrowInEntry);
   const { changes, slos = [], resources = [], gaps = [] } = result;
-  const all: SloChange[] = [...changes, ...slos, ...resources];
+  // The plan also lists the clients that the server works out.
+  const own = resources.filter(({ kind }) => kind === name);
+  const all: SloChange[] = [...changes, ...slos, ...own];
   // A gap is shown once, at the first resource that it is about.
   const findFirst = (gap: GapResource) => all.find(({ id }) => gap.monitors.includes(id)) ?? all[0];
   return inputs.map((_input, i) => {
