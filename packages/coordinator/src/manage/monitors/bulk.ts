@@ -1,24 +1,10 @@
 /** Previews or atomically applies one change to many monitors. */
 import {
   assignMonitors,
-  findGroup,
   requireClient,
   withOwner,
 } from '../../platform/clients/index.ts';
-import {
-  TrustMonitorError,
-  INPUT_LIMITS,
-  describeExcess,
-  MONITOR_KIND,
-  isSelected,
-  isTrustMonitorError,
-  ESCALATION_LABEL,
-  parseRecipient,
-  type BulkInput,
-  type BulkResult,
-  type Monitor,
-  type Routing,
-} from '@trustmonitor/protocol';
+import { findClientGroup, TrustMonitorError, INPUT_LIMITS, describeExcess, MONITOR_KIND, isSelected, isTrustMonitorError, ESCALATION_LABEL, parseRecipient, type BulkInput, type BulkResult, type Monitor, type Routing } from '@trustmonitor/protocol';
 import { addEscalation, findEscalation } from '../../notifying/coverage/escalation-fix.ts';
 import { readRoutingConfig } from '../../notifying/routing/config.ts';
 import { listEscalations, requireOwnEscalation } from '../../notifying/routing/escalations.ts';
@@ -199,7 +185,7 @@ export async function applyBulk(
 
 async function readEdit(db: Queryable, input: BulkInput, reach: Reach): Promise<Edit> {
   if (typeof input.client === 'string' && input.group === undefined) {
-    const group = findGroup((await requireClient(db, input.client)).definition);
+    const group = findClientGroup((await requireClient(db, input.client)).definition);
     return { ...input, ...(group !== undefined && { group }) };
   }
   if (input.withEscalation !== true) return input;

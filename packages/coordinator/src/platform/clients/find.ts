@@ -1,10 +1,9 @@
 /** Finds a client by its id or its group. */
-import type { Client } from '@trustmonitor/protocol';
+import { findClientGroup, type Client } from '@trustmonitor/protocol';
 import { notFound } from '../runtime/input-errors.ts';
 import { selectClients, selectEndedClients, type StoredClient } from '../store/clients-table.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectGroupEndMs, selectGroupId } from '../store/tenures/index.ts';
-import { findGroup } from './rules.ts';
 
 function requireAmong(all: readonly StoredClient[], id: string): StoredClient {
   const found = all.find(({ definition }) => definition.id === id);
@@ -22,7 +21,7 @@ export const requireAnyClient = async (db: Queryable, id: string): Promise<Clien
 
 /** Or the last that had the group, until its name is used again. */
 export async function findClientOfGroup(db: Queryable, group: string): Promise<Client | null> {
-  const isOwner = ({ definition }: StoredClient): boolean => findGroup(definition) === group;
+  const isOwner = ({ definition }: StoredClient): boolean => findClientGroup(definition) === group;
   const present = (await selectClients(db)).find(isOwner);
   if (present !== undefined) return present.definition;
   const [ended, groupId] = [

@@ -1,13 +1,5 @@
 /** Clients, through the API or in a monitors file. */
-import {
-  CLIENT_KIND,
-  TrustMonitorError,
-  isEverything,
-  newIdOf,
-  type Client,
-  type ClientInput,
-  type FieldError,
-} from '@trustmonitor/protocol';
+import { findClientGroup, CLIENT_KIND, TrustMonitorError, isEverything, newIdOf, type Client, type ClientInput, type FieldError } from '@trustmonitor/protocol';
 import { auditedFields, type Resource } from '../resources/index.ts';
 import { invalidInput } from '../runtime/input-errors.ts';
 import { digestOfState } from '../runtime/state-digest.ts';
@@ -22,7 +14,7 @@ import {
   type StoredClient,
 } from '../store/clients-table.ts';
 import { endGroup } from '../store/tenures/index.ts';
-import { findGroup, hasRule } from './rules.ts';
+import { hasRule } from './rules.ts';
 import { writeClient } from './store.ts';
 
 export const CLIENTS: Resource<ClientInput, Client, StoredClient> = {
@@ -83,7 +75,7 @@ export const CLIENTS: Resource<ClientInput, Client, StoredClient> = {
   async remove(tx, pruned, _run, { actor }) {
     for (const { definition } of pruned) {
       await markClientRemoved(tx, definition.id);
-      const group = findGroup(definition);
+      const group = findClientGroup(definition);
       if (group !== undefined) await endGroup(tx, group);
       const detail = auditedFields(CLIENT_KIND, { definition }, null);
       const entry = { actor, action: 'client.deleted', subject: definition.id };

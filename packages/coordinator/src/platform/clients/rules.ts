@@ -25,12 +25,6 @@ export function findRule(selectors: readonly Selector[]): Rule | undefined {
 export const hasRule = ({ selector }: Client, rule: Rule | undefined): boolean =>
   rule !== undefined && isDeepStrictEqual(selector, rule);
 
-/** The name of the client's group, if its selector is just that. */
-export function findGroup(client: Client): string | undefined {
-  const rule = findRule([client.selector ?? {}]);
-  return hasRule(client, rule) ? rule?.groups?.[0] : undefined;
-}
-
 export const nameRule = ({ groups = [], labels = {} }: Rule): string =>
   groups[0] ?? Object.values(labels).join();
 
