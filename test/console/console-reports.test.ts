@@ -67,7 +67,7 @@ test('reports, SLAs and links', async ({ skip }) => {
   const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
   await page.goto(`/#sign-in=${body.code}`);
   await page.getByRole('link', { name: 'Reports' }).click();
-  await page.getByLabel('Monitor or group').selectOption({ label: 'Invoices' });
+  await page.getByLabel(/^Monitor(,| or) group/).selectOption({ label: 'Invoices' });
 
   const press = (name: string) => page.getByRole('button', { name }).click();
   await press('Email this report');
@@ -184,7 +184,7 @@ test('reports, SLAs and links', async ({ skip }) => {
   await visitor.getByRole('button', { name: 'Verify this report' }).click();
   await visitor.getByText('the signed file has other figures than this page').waitFor();
 
-  await page.getByLabel('Monitor or group').selectOption({ label: `Group: ${GROUP}` });
+  await page.getByLabel(/^Monitor(,| or) group/).selectOption({ label: `Group: ${GROUP}` });
   await page.getByLabel('Time zone').first().selectOption('Asia/Tokyo');
   await page.getByRole('heading', { name: /\(Asia\/Tokyo\)$/ }).waitFor();
   await sheet.getByRole('rowheader', { name: 'Ledger' }).waitFor();

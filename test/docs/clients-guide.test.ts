@@ -154,7 +154,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await shows('Cake orders');
       await shows('All monitors up');
       await review(page, 'clients-group');
-      await photograph('client-page', 620);
+      await photograph('client-page', 500);
     });
 
     test('the editor of status pages does the same for the other client', async () => {

@@ -18,7 +18,8 @@ describe('tofu', async () => {
   const target = await startTarget();
   afterAll(() => target.close());
   const { url } = target;
-  const readClient = (id: string) => api.get<ClientResource>(`/v1/clients/${id}`);
+  const readClient = async (id: string) =>
+    (await api.call<ClientResource>('GET', `/v1/clients/${id}`)).body;
 
   const OWN = 'trustmonitor_client.bakery.id';
   const declare = (name: string, clientOfSite = OWN) => `
@@ -60,7 +61,11 @@ describe('tofu', async () => {
     expect(await apply(1)).toContain('There is no client bakeri');
     await write('main.tf', declare('Crumb & Co', '""'));
     expect(await apply()).toContain('0 added, 2 changed, 0 destroyed');
-    expect(await readClient('bakery')).toMatchObject({ name: 'Crumb & Co', monitors: [], ...parts });
+    expect(await readClient('bakery')).toMatchObject({
+      name: 'Crumb & Co',
+      monitors: [],
+      ...parts,
+    });
     expect(await tofu('destroy', '-auto-approve')).toContain('5 destroyed');
   });
 

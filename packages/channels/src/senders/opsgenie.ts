@@ -11,7 +11,14 @@ const OPSGENIE_API = 'https://api.opsgenie.com';
 /** https://developer.atlassian.com/cloud/jira/service-desk-ops/rest/v1/api-group-integration-events/ */
 const JSM_API = 'https://api.atlassian.com/jsm/ops/integration';
 /** https://docs.opsgenie.com/docs/alert-api */
-const MAX = { message: 130, alias: 512, description: 15_000, entity: 512, note: 25_000, source: 100 };
+const MAX = {
+  message: 130,
+  alias: 512,
+  description: 15_000,
+  entity: 512,
+  note: 25_000,
+  source: 100,
+};
 const PRIORITY = { critical: 'P1', error: 'P2', warning: 'P3', info: 'P5' } as const;
 const REOPENED = 'Its acknowledgement has ended, so it is opened again';
 const PROCESSING = { withinMs: 5_000, pollMs: 250 };

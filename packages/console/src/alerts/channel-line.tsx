@@ -61,7 +61,11 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
           <b>{id}</b>
         </button>
         <span className="channel-type muted">{channelKindOf(channel.type).label}</span>
-        {channel.client && !channel.only?.monitors ? <ClientTag id={channel.client} /> : channel.only && <span className="tag">only {namesOf(channel.only)}</span>}
+        {channel.client && !channel.only?.monitors ? (
+          <ClientTag id={channel.client} />
+        ) : (
+          channel.only && <span className="tag">only {namesOf(channel.only)}</span>
+        )}
         {deliveries.data !== null && <LastDelivery deliveries={deliveries.data} />}
         {mayWrite && (
           <button type="button" disabled={act.isBusy} onClick={() => act.run(test)}>

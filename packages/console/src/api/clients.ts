@@ -8,7 +8,9 @@ import { useRead, type Resource } from './resource.ts';
 /** Empty for a person who is limited to teams. */
 export function useClients(which: { removed?: true } = {}): Resource<readonly ClientResource[]> {
   const [path, isLimited] = [route('/v1/clients', which), useIsLimited()];
-  const read = useRead(isLimited ? null : `all ${path}`, (signal) => getAll(path, Infinity, signal));
+  const read = useRead(isLimited ? null : `all ${path}`, (signal) =>
+    getAll(path, Infinity, signal),
+  );
   return isLimited ? { ...read, data: [] } : read;
 }
 

@@ -86,7 +86,14 @@ function useChannel({ stored, version, only, isPersonal = false }: ChannelFormPr
     onToggleForgotten: () =>
       form.change({ forgotten: [...toggled(new Set(forgotten), field.name)] }),
   });
-  return { ...form, id, text, changeText, inputOf, channel: () => channelOf(type, id, text, before) };
+  return {
+    ...form,
+    id,
+    text,
+    changeText,
+    inputOf,
+    channel: () => channelOf(type, id, text, before),
+  };
 }
 
 /** An outcome counts only while the form has the values that were tested. */
@@ -172,7 +179,8 @@ function placeFields({ stored, only, isPersonal = false, form }: InputsProps) {
   const basics = fieldsOf(type, {}).filter(({ isBasic }) => isBasic).length;
   const fields = fieldsOf(type, form.text).filter(
     // The client is chosen with the monitors.
-    ({ name, shape }) => name !== 'client' && (!isPersonal || (shape !== 'agents' && shape !== 'monitors')),
+    ({ name, shape }) =>
+      name !== 'client' && (!isPersonal || (shape !== 'agents' && shape !== 'monitors')),
   );
   // What it gets is asked last, where there is room. A form for one type is a first step, and asks the least.
   const asksMonitors =
@@ -192,15 +200,16 @@ function Inputs(props: InputsProps) {
   const wording = folded.filter(({ shape }) => shape === 'wording').map(form.inputOf)[0];
   const asksType = stored === null && only === undefined;
   const types = kinds.filter(([one]) => !isPersonal || channelKindOf(one).traits.canBePersonal);
-  const input = (one: ChannelField) => one.shape === 'monitors' ? (
-    <OnlyFields key={one.name} text={form.text} onChange={form.changeText} fault={errorAt('/only') ?? errorAt('/client')} />
-  ) : (
-    <ChannelInput
-      key={`${type} ${one.name}`}
-      {...form.inputOf(one)}
-      fault={errorAt(`/${one.name}`)}
-    />
-  );
+  const input = (one: ChannelField) =>
+    one.shape === 'monitors' ? (
+      <OnlyFields key={one.name} text={form.text} onChange={form.changeText} errorAt={errorAt} />
+    ) : (
+      <ChannelInput
+        key={`${type} ${one.name}`}
+        {...form.inputOf(one)}
+        fault={errorAt(`/${one.name}`)}
+      />
+    );
   const nameField = asksType && !isPersonal && (
     <Field
       label="Name"

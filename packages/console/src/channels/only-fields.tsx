@@ -13,10 +13,10 @@ interface Props {
   /** A field that is not set has an empty text. */
   readonly text: ChannelText;
   readonly onChange: (changes: ChannelText) => void;
-  readonly fault: string | null;
+  readonly errorAt: (pointer: string) => string | null;
 }
 
-export function OnlyFields({ text, onChange, fault }: Props) {
+export function OnlyFields({ text, onChange, errorAt }: Props) {
   const clients = useClients().data ?? [];
   const only: Selector | null = typeof text['only'] === 'object' ? text['only'] : null;
   const client = fieldText(text['client']);
@@ -36,7 +36,7 @@ export function OnlyFields({ text, onChange, fault }: Props) {
         ]}
         value={client || (only === null ? ROUTED : SOME)}
         onValue={choose}
-        fault={fault}
+        fault={errorAt('/only') ?? errorAt('/client')}
       />
       {only !== null && (
         <p className="muted">

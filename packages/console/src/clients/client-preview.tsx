@@ -28,7 +28,10 @@ export function ClientPreview({ target, chosen, ...props }: Props) {
   const [wanted, setWanted] = useState<Part>('page');
   const title = useSettled(props.title).trim() || nameOf(target).slice(0, 100);
   const subject = 'group' in target ? target : { client: target.client.id };
-  const only = 'group' in target ? { groups: [target.group] } : { monitors: target.client.monitors.slice(0, 1) };
+  const only =
+    'group' in target
+      ? { groups: [target.group] }
+      : { monitors: target.client.monitors.slice(0, 1) };
   // Messages and reports are about monitors.
   const hasMonitors = only.monitors?.length !== 0;
   const tabs = TABS.filter(([part]) => chosen.includes(part) && (hasMonitors || part === 'page'));

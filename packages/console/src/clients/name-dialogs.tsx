@@ -27,7 +27,13 @@ export function AddDialog({ onClose }: Closing) {
 
 export function RenameDialog({ client, onClose }: Closing & { readonly client: ClientResource }) {
   const rename = async (name: string): Promise<void> => {
-    await write('PATCH', route('/v1/clients/{id}', { id: client.id }), { name });
+    // A patch of the name alone overwrites no other edit.
+    await write(
+      'PATCH',
+      route('/v1/clients/{id}', { id: client.id }),
+      { name },
+      { 'if-match': '*' },
+    );
     reloadAll();
     onClose();
   };

@@ -37,7 +37,12 @@ export function SetUpButton({ target, parts }: Props) {
         Set up client
       </button>
       {isOpen && (
-        <SetUpDialog target={target} parts={parts} missing={missing} onClose={() => setOpen(false)} />
+        <SetUpDialog
+          target={target}
+          parts={parts}
+          missing={missing}
+          onClose={() => setOpen(false)}
+        />
       )}
     </>
   );

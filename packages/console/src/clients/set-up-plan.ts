@@ -1,5 +1,10 @@
 /** Turns the values of a client's set-up into one plan, which the server applies whole or not at all. */
-import { IMPORT_OWNER, makeClientPage, type ChannelType, type ClientResource } from '@trustmonitor/protocol';
+import {
+  IMPORT_OWNER,
+  makeClientPage,
+  type ChannelType,
+  type ClientResource,
+} from '@trustmonitor/protocol';
 import { channelOf, type ChannelText } from '../channels/channels.ts';
 import { freeIdOf } from '../model/new-id.ts';
 import { chooseId } from '../status-pages/page-draft.ts';

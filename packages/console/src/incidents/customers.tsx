@@ -54,7 +54,9 @@ function ClientEntry({ id, name, incident, updates }: AffectedClient) {
       <b>
         <ClientLink id={id} />
       </b>
-      <p className="muted">No status page shows this outage. Its report uses an update as the cause.</p>
+      <p className="muted">
+        No status page shows this outage. Its report uses an update as the cause.
+      </p>
     </Audience>
   );
 }

@@ -139,7 +139,10 @@ function useMonitor({ name, initial: given, format }: EditorProps) {
     const next = changedDraft(draft, changes);
     setTyped({ draft: next, resets: form.resets });
     const isOtherType = next.type !== draft.type;
-    const written = applyDraft({ ...withFields(form.written, fields), ...(isOtherType && aside[next.type]) }, next);
+    const written = applyDraft(
+      { ...withFields(form.written, fields), ...(isOtherType && aside[next.type]) },
+      next,
+    );
     if (isOtherType) {
       const byType = { ...aside, [next.type]: {}, [draft.type]: leftBehind(form.written, written) };
       setKept({ aside: byType, resets: form.resets });

@@ -1,5 +1,10 @@
 /** A group of monitors, and the client whose sites they are. */
-import { isSelected, type ClientResource, type MonitorUptime, type Selector } from '@trustmonitor/protocol';
+import {
+  isSelected,
+  type ClientResource,
+  type MonitorUptime,
+  type Selector,
+} from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { setPaused } from '../api/actions.ts';
 import { listOwners, useClients } from '../api/clients.ts';
@@ -27,7 +32,9 @@ import { GroupIncidents, GroupNotified } from './group-past.tsx';
 
 const RANGE = '24h';
 
-const RemoveDialog = lazyPart(async () => (await import('../clients/remove-dialog.tsx')).RemoveDialog);
+const RemoveDialog = lazyPart(
+  async () => (await import('../clients/remove-dialog.tsx')).RemoveDialog,
+);
 
 /** The dialog outlasts the group, to offer its last report. */
 export function MonitorGroupPage({ id: group }: { readonly id: string }) {
@@ -59,7 +66,10 @@ function Group({ group, onRemove }: GroupProps) {
     return (
       <>
         <PageHead over={over} title={<bdi>{group}</bdi>} />
-        <Empty>No monitor is in this group. It may have been renamed. A client without monitors is under <Link to={paths.clients}>Clients</Link>.</Empty>
+        <Empty>
+          No monitor is in this group. It may have been renamed. A client without monitors is under{' '}
+          <Link to={paths.clients}>Clients</Link>.
+        </Empty>
       </>
     );
   }

@@ -16,7 +16,10 @@ interface Props {
 
 export function GroupList({ of, period }: Props) {
   const { sort } = readListQuery(useQuery(), 'state');
-  const listing = useListing({ text: '', states: [], hold: null, group: null, sort, ...of }, period);
+  const listing = useListing(
+    { text: '', states: [], hold: null, group: null, sort, ...of },
+    period,
+  );
   const open = useOpenIncidents().data;
   const incidents = useMemo(() => new Map(open?.map((one) => [one.monitor, one])), [open]);
   const silences = useOpenSilences().data ?? [];

@@ -40,13 +40,13 @@ type ActProps = Omit<ButtonHTMLAttributes<HTMLButtonElement>, 'onClick'> & {
 export function ActionButton({ work, confirm, children, ...rest }: ActProps) {
   const act = useAction();
   const [question, setQuestion] = useState<string | null>(null);
+  const askOrWork = async (found: string | null): Promise<void> => {
+    if (found === null) await work();
+    else setQuestion(found);
+  };
   const begin = (): void => {
-    if (typeof confirm === 'string') return setQuestion(confirm);
-    act.run(async () => {
-      const found = confirm ? await confirm() : null;
-      if (found === null) await work();
-      else setQuestion(found);
-    });
+    if (typeof confirm === 'string') setQuestion(confirm);
+    else act.run(confirm ? () => confirm().then(askOrWork) : work);
   };
   if (question !== null) {
     const asked = typeof confirm === 'string' ? confirm : question;

@@ -35,7 +35,12 @@ export function Preview({ subject, name, client, list, zone }: Props) {
       title={`${only?.name ?? name}, ${periodInWords(list, zone)}`}
       aside={signedAt === undefined ? PREVIEW : `Signed ${momentInWords(signedAt)}`}
     >
-      <FramedPage key={address} title="Report" address={address} otherwise={client !== undefined && <ClientReport client={client} />} />
+      <FramedPage
+        key={address}
+        title="Report"
+        address={address}
+        otherwise={client !== undefined && <ClientReport client={client} />}
+      />
       <NoSender />
       {only !== undefined && <Appendix {...only} />}
     </Section>

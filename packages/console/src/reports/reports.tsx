@@ -48,7 +48,9 @@ export function ReportsPage() {
           <FingerprintSection />
         </>
       )}
-      {!pending && first && <Reports monitors={monitors.data ?? []} clients={clients} first={first} />}
+      {!pending && first && (
+        <Reports monitors={monitors.data ?? []} clients={clients} first={first} />
+      )}
     </>
   );
 }
@@ -95,7 +97,9 @@ function readReported(query: URLSearchParams, { monitors, clients, first }: Prop
   const members = monitors.filter((one) => one.group === group);
   const owner = clients.find(({ id }) => members[0]?.client === id);
   const isWhole = owner?.monitors.length === members.length;
-  return isWhole && members.every((one) => one.client === owner.id) ? { client: owner.id } : { group };
+  return isWhole && members.every((one) => one.client === owner.id)
+    ? { client: owner.id }
+    : { group };
 }
 
 function findName(which: Reported, { monitors, clients }: Props): string {
@@ -122,7 +126,8 @@ function useChoice(props: Props) {
   };
   const created = (chosen.data ?? []).map((one) => Date.parse(one.createdAt));
   // The monitors of a removed client may be gone.
-  if (client?.removedAt) created.push(Date.parse(monthOf(Date.parse(client.removedAt), -YEAR_MONTHS)));
+  if (client?.removedAt)
+    created.push(Date.parse(monthOf(Date.parse(client.removedAt), -YEAR_MONTHS)));
   const nowMs = wallTimeOf(serverNow(), zone);
   const months = monthsSince(wallTimeOf(Math.min(serverNow(), ...created), zone), nowMs);
   const wanted = months.find(([one]) => one === query.get('month')) ?? months[1];

@@ -65,14 +65,21 @@ async function changeNamedSla(subject: Several, change: Change): Promise<void> {
     await (terms === null ? remove(path) : write('PUT', path, { ...terms, name, selector }));
   } else if (terms !== null) {
     const covered = await describeCovered(subject);
-    const id = freeIdOf(covered.name, all.map((one) => one.id));
+    const id = freeIdOf(
+      covered.name,
+      all.map((one) => one.id),
+    );
     await write('POST', '/v1/slas', { ...terms, ...covered, id });
   }
 }
 
 async function describeCovered(subject: Several) {
   if ('group' in subject) return { name: subject.group, selector: { groups: [subject.group] } };
-  const { id: client, name, selector = {} } = await get(route('/v1/clients/{id}', { id: subject.client }));
+  const {
+    id: client,
+    name,
+    selector = {},
+  } = await get(route('/v1/clients/{id}', { id: subject.client }));
   return { name, client, selector };
 }
 

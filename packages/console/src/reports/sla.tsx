@@ -34,8 +34,8 @@ export function SlaSections({ subject, monitors, sla, senders, onSaved }: Props)
       <Section title="SLA" aside="With an SLA, each month is signed an hour after it ends.">
         {!('monitor' in subject) && (
           <p className="muted">
-            It applies to each monitor of the {'group' in subject ? 'group' : 'client'}, also to those that you add later. A monitor’s
-            own credits come first.
+            It applies to each monitor of the {'group' in subject ? 'group' : 'client'}, also to
+            those that you add later. A monitor’s own credits come first.
           </p>
         )}
         {typeof sla?.owner === 'string' && sla.owner !== IMPORT_OWNER && (

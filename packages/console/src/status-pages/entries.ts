@@ -5,7 +5,8 @@ import { useMay } from '../session.tsx';
 
 export function useEntries(incident: string | null) {
   const mayRead = useMay('pages:read');
-  const path = mayRead && incident !== null ? route('/v1/public-incidents', { incident, group: true }) : null;
+  const path =
+    mayRead && incident !== null ? route('/v1/public-incidents', { incident, group: true }) : null;
   return useResource(path, {
     everyMs: 15_000,
     on: (event) => 'incident' in event && event.incident === incident,

@@ -103,7 +103,9 @@ function listWaiting(entries: readonly OngoingIncident[], clients: readonly Affe
   const pages = entries.flatMap(({ client, page, pageTitle = page, ...rest }) =>
     client === undefined ? { ...rest, name: pageTitle } : [],
   );
-  const waiting = [...clients, ...pages].filter(({ reached, updates }) => !reached && updates === 0);
+  const waiting = [...clients, ...pages].filter(
+    ({ reached, updates }) => !reached && updates === 0,
+  );
   return [...new Set(waiting.map(({ name }) => name))];
 }
 

@@ -45,7 +45,9 @@ export function Publication({ page, publication: { data, error } }: Props) {
     const more = names.length - MOST_NAMED;
     const list = [...names.slice(0, MOST_NAMED), ...(more > 0 ? [plural(more, 'other')] : [])];
     const verb = isDraft ? 'Publishing' : 'Saving';
-    return names.length > 0 && `${verb} shows visitors these monitors, ${how}: ${list.join(', ')}. `;
+    return (
+      names.length > 0 && `${verb} shows visitors these monitors, ${how}: ${list.join(', ')}. `
+    );
   };
   return (
     <>

@@ -36,6 +36,12 @@ const isNamed = ({ shape }: Client): boolean => shape.record === 'without a grou
 /** What a page, an SLA or a channel says of its client. */
 const owning = ({ id, shape }: Client) => (shape.record === 'implied' ? {} : { client: id });
 
+const describeClient = (client: Client) => ({
+  id: client.id,
+  name: client.group,
+  ...(!isNamed(client) && { selector: { groups: [client.group] } }),
+});
+
 /** What makes a monitor the client's. */
 const placing = (client: Client) =>
   isNamed(client) ? { client: client.id, group: undefined } : { group: client.group };
@@ -77,10 +83,8 @@ export class AgencyDesk {
     const parts: Part[] =
       shape.has === 'everything' ? ['status-pages', 'slas', 'channels'] : ['status-pages'];
     const client: Client = { id, shape, group, sites: [], known: new Set(), parts };
-    if (shape.record !== 'implied') {
-      const own = !isNamed(client) && { selector: { groups: [group] } };
-      await this.#write('POST', '/v1/clients', { id, name: group, ...own });
-    }
+    if (shape.record !== 'implied')
+      await this.#write('POST', '/v1/clients', describeClient(client));
     if (shape.sites === 'had no group') await this.#addOldSite(client);
     // Whatever a client's page selects, it shows only that client's monitors.
     const selector = shape.record === 'implied' ? { groups: [group] } : {};
@@ -93,7 +97,13 @@ export class AgencyDesk {
     if (shape.has === 'everything') {
       const url = `${this.#media.hookUrl}/${id}`;
       await this.#write('POST', '/v1/slas', { id, name: id, selector, ...owning(client) });
-      await this.#write('POST', '/v1/channels', { id, type: 'webhook', url, only: selector, ...owning(client) });
+      await this.#write('POST', '/v1/channels', {
+        id,
+        type: 'webhook',
+        url,
+        only: selector,
+        ...owning(client),
+      });
     }
     while (shape.sites !== 'none' && client.sites.length < 2) await this.addSite(client);
     return client;
@@ -166,7 +176,7 @@ export class AgencyDesk {
     const rename = { action: 'move', ids: client.sites, group, renameGroup: true };
     if (!isNamed(client)) await this.#write('POST', '/v1/bulk', rename);
     if (client.shape.record !== 'implied')
-      await this.#write('PATCH', `/v1/clients/${client.id}`, { name: group });
+      await this.#write('PUT', `/v1/clients/${client.id}`, describeClient({ ...client, group }));
     this.#freeNames.push(client.group);
     client.group = group;
   }

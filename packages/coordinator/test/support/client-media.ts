@@ -97,11 +97,18 @@ export async function openClientMedia(network: TestNetwork) {
   const listMail = (address: string) =>
     smtp.mails.filter(({ to }) => to.includes(address)).map(({ text }) => readWholeMail(text));
 
-  const readSent = (client: string): Texts => ({
-    channel: receiver
+  const readChannel = (client: string, isSettling: boolean): string =>
+    receiver
       .of(`/hook/${client}`)
+      .filter(({ body }) => (body['type'] === 'monitor.settled') === isSettling)
       .map(({ body }) => JSON.stringify(body))
-      .join('\n'),
+      .join('\n');
+
+  /** The end of flapping comes with time, and so at any later step. */
+  const readLate = (client: string): Texts => ({ 'end of flapping': readChannel(client, true) });
+
+  const readSent = (client: string): Texts => ({
+    channel: readChannel(client, false),
     'subscriber mail': listMail(`fan@${client}.example`)
       .map(({ text }) => text)
       .join('\n'),
@@ -144,6 +151,7 @@ export async function openClientMedia(network: TestNetwork) {
     readPreview,
     deliver,
     readSent,
+    readLate,
     share,
     readMailedReport,
     readOffered,

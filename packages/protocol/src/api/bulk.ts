@@ -93,13 +93,15 @@ export const BulkResult = Strict({
   ),
   /** In a dry run: the status pages that would begin to show monitors. Absent if there are none. */
   published: Type.Optional(
-    Type.Array(Strict({
+    Type.Array(
+      Strict({
         page: Slug,
         title: Type.String(),
         monitors: Type.Array(Slug),
         /** Those of them whose time with others the page leaves out. Absent if there are none. */
         withoutPast: Type.Optional(Type.Array(Slug)),
-      })),
+      }),
+    ),
   ),
   /** In a dry run: the gaps that it would open, and what it would take away. Absent if there are none. */
   gaps: Type.Optional(Type.Array(GapResource)),

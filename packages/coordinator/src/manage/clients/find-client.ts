@@ -1,7 +1,15 @@
 /** What belongs to a client, and what it shares with others. A group without a client is removed like one. */
 import { selectClients, type StoredClient } from '../../platform/store/clients-table.ts';
 import { requireClient } from '../../platform/clients/index.ts';
-import { findClientGroup, isEverything, isSelected, selectsMonitors, type ClientRemovalInput, type OfClient, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  findClientGroup,
+  isEverything,
+  isSelected,
+  selectsMonitors,
+  type ClientRemovalInput,
+  type OfClient,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import { selectSharedIncidents } from '../../alerting/incidents/proof-links-table.ts';
 import { listUsers } from '../../recipients/channels/recipient-users.ts';
 import { CHANNELS } from '../../recipients/channels/resource.ts';
@@ -150,7 +158,9 @@ async function findTarget(db: Queryable, input: ClientRemovalInput): Promise<Tar
     throw invalidInput('/client', 'name either a client or a group', 'Such as "client": "bakery".');
   const client =
     input.client === undefined
-      ? (await selectClients(db)).find(({ definition }) => findClientGroup(definition) === input.group)
+      ? (await selectClients(db)).find(
+          ({ definition }) => findClientGroup(definition) === input.group,
+        )
       : await requireClient(db, input.client);
   const group = client === undefined ? input.group : findClientGroup(client.definition);
   const groupId = group === undefined ? null : await selectGroupId(db, group);

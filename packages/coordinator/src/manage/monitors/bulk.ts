@@ -1,10 +1,20 @@
 /** Previews or atomically applies one change to many monitors. */
+import { assignMonitors, requireClient, withOwner } from '../../platform/clients/index.ts';
 import {
-  assignMonitors,
-  requireClient,
-  withOwner,
-} from '../../platform/clients/index.ts';
-import { findClientGroup, TrustMonitorError, INPUT_LIMITS, describeExcess, MONITOR_KIND, isSelected, isTrustMonitorError, ESCALATION_LABEL, parseRecipient, type BulkInput, type BulkResult, type Monitor, type Routing } from '@trustmonitor/protocol';
+  findClientGroup,
+  TrustMonitorError,
+  INPUT_LIMITS,
+  describeExcess,
+  MONITOR_KIND,
+  isSelected,
+  isTrustMonitorError,
+  ESCALATION_LABEL,
+  parseRecipient,
+  type BulkInput,
+  type BulkResult,
+  type Monitor,
+  type Routing,
+} from '@trustmonitor/protocol';
 import { addEscalation, findEscalation } from '../../notifying/coverage/escalation-fix.ts';
 import { readRoutingConfig } from '../../notifying/routing/config.ts';
 import { listEscalations, requireOwnEscalation } from '../../notifying/routing/escalations.ts';

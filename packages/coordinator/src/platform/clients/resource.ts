@@ -1,5 +1,14 @@
 /** Clients, through the API or in a monitors file. */
-import { findClientGroup, CLIENT_KIND, TrustMonitorError, isEverything, newIdOf, type Client, type ClientInput, type FieldError } from '@trustmonitor/protocol';
+import {
+  findClientGroup,
+  CLIENT_KIND,
+  TrustMonitorError,
+  isEverything,
+  newIdOf,
+  type Client,
+  type ClientInput,
+  type FieldError,
+} from '@trustmonitor/protocol';
 import { auditedFields, type Resource } from '../resources/index.ts';
 import { invalidInput } from '../runtime/input-errors.ts';
 import { digestOfState } from '../runtime/state-digest.ts';

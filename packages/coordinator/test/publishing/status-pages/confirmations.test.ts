@@ -42,20 +42,23 @@ test.for([
   { id: 'handed-on', from: 'bakery', to: 'florist', hasPast: false },
   { id: 'taken-back', from: 'bakery', to: 'Public', hasPast: false },
   { id: 'published', from: null, to: 'Public', hasPast: true },
-])('a move from $from to $to says whether the past comes along', async ({ id, from, to, hasPast }) => {
-  await network.watch(id, { ...(from && { group: from }), alerts: [] });
-  const incident = await runOutage(network, id);
-  const [move, page] = [{ action: 'move', ids: [id], group: to }, to.toLowerCase()];
-  const { published } = await write<BulkResult>('POST', '/v1/bulk', { ...move, dryRun: true });
-  expect(published).toEqual([
-    { page, title: page, monitors: [id], ...(!hasPast && { withoutPast: [id] }) },
-  ]);
-  await write('POST', '/v1/bulk', move);
-  await writePage(page, { groups: [to] });
-  expect((await readFeed(page)).includes(incident)).toBe(hasPast);
-  const { shown } = await askPage({ selectors: [{ groups: [to] }] });
-  expect(shown).toContainEqual({ id, name: id, hasPast });
-});
+])(
+  'a move from $from to $to says whether the past comes along',
+  async ({ id, from, to, hasPast }) => {
+    await network.watch(id, { ...(from && { group: from }), alerts: [] });
+    const incident = await runOutage(network, id);
+    const [move, page] = [{ action: 'move', ids: [id], group: to }, to.toLowerCase()];
+    const { published } = await write<BulkResult>('POST', '/v1/bulk', { ...move, dryRun: true });
+    expect(published).toEqual([
+      { page, title: page, monitors: [id], ...(!hasPast && { withoutPast: [id] }) },
+    ]);
+    await write('POST', '/v1/bulk', move);
+    await writePage(page, { groups: [to] });
+    expect((await readFeed(page)).includes(incident)).toBe(hasPast);
+    const { shown } = await askPage({ selectors: [{ groups: [to] }] });
+    expect(shown).toContainEqual({ id, name: id, hasPast });
+  },
+);
 
 test('a page says what saving adds, and no monitor of another client', async () => {
   await network.watch('cakes', { group: 'bakery', alerts: [] });

@@ -64,7 +64,16 @@ export const ListParameters = {
 type Query = Static<Type.TObject<typeof ListParameters & typeof MonitorSelection>>;
 
 /** These need the monitors' definitions, so the database applies them. */
-const STORED_FILTERS = ['client', 'label', 'q', 'state', 'type', 'verdict', 'enabled', 'owner'] as const;
+const STORED_FILTERS = [
+  'client',
+  'label',
+  'q',
+  'state',
+  'type',
+  'verdict',
+  'enabled',
+  'owner',
+] as const;
 
 interface Sources {
   readonly database: Queryable;

@@ -91,6 +91,7 @@ export function definitionRoutes(app: Router, context: ApiContext): void {
   });
 
   contentRoutes(api, context);
+  publicationRoutes(api, context);
 }
 
 function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext): void {
@@ -123,7 +124,12 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
         }),
       ),
     }),
-    response: { 200: Strict({ data: Type.Array(OngoingIncident), clients: Type.Optional(Type.Array(AffectedClient)) }) },
+    response: {
+      200: Strict({
+        data: Type.Array(OngoingIncident),
+        clients: Type.Optional(Type.Array(AffectedClient)),
+      }),
+    },
     handler: async (request) => {
       const { incident, group = false } = request.query;
       if (incident !== undefined) await requireReach(request, database, incident);
@@ -138,7 +144,10 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
         );
       if (incident === undefined || !group)
         return { data: data.filter(({ reached }) => reached !== false) };
-      return { data, clients: reach.isLimited ? [] : await readAffectedClients(database, incident) };
+      return {
+        data,
+        clients: reach.isLimited ? [] : await readAffectedClients(database, incident),
+      };
     },
   });
 
@@ -153,7 +162,10 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
       return readCertificate(page, settings.tls?.domainsFolder, clock());
     },
   });
+}
 
+/** What an edit would publish. */
+function publicationRoutes(api: Endpoints, { database }: ApiContext): void {
   api.post('/v1/public-places', {
     // Anyone who edits monitors must be able to tell, also without access to pages.
     scope: 'monitors:read',
@@ -178,7 +190,8 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
     // It names any monitor of the caller's teams, as only a writer of pages could otherwise.
     scope: 'pages:write',
     teams: 'filtered',
-    summary: 'List the monitors that a status page would begin to show once it is saved; changes nothing',
+    summary:
+      'List the monitors that a status page would begin to show once it is saved; changes nothing',
     body: PublicationQuery,
     response: { 200: PagePublication },
     handler: async (request) => {

@@ -15,7 +15,13 @@ export { adoptEarlierWrites } from './adopt.ts';
 export { explains, decideAudience, recordAudiences, type Audience } from './audiences.ts';
 export { changeOutlet } from './change-outlet.ts';
 export { endGroup, renameGroup, selectGroupEndMs, selectGroupId } from './groups-table.ts';
-export { foreseeRevisions, recordDeletions, recordRevisions, takeUnowned, type Deletion } from './record.ts';
+export {
+  foreseeRevisions,
+  recordDeletions,
+  recordRevisions,
+  takeUnowned,
+  type Deletion,
+} from './record.ts';
 export {
   selectClientParts,
   selectGroupParts,

@@ -43,28 +43,28 @@ export async function openGroupUpdates(db: Queryable, outages: readonly Uuid7[])
     written.map(({ id }) => id),
   );
   return (some: readonly Uuid7[], reader: Reader | null): GroupUpdates => {
-  const asked = new Set(some);
-  const own = Map.groupBy(
-    some.flatMap((id) => places.get(id) ?? []),
-    ({ group }) => group,
-  );
-  const isWanted = ({ id, incident, at }: StatusUpdate): boolean => {
-    const [member, atMs, audience] = [places.get(incident), Date.parse(at), audiences.get(id)];
-    if (member === undefined) return false;
-    const isRead = (outage: GroupPlace): boolean =>
-      reader === null || tenures.isFor(reader, outage.monitor, clampToOutage(outage, atMs));
-    if (asked.has(incident) && isRead(member)) return true;
-    return (own.get(member.group) ?? []).some((outage) => {
-      const tenure = tenures.at(outage.monitor, clampToOutage(outage, atMs));
-      if (audience === undefined || tenure === undefined || !isRead(outage)) return false;
-      return explains(audience, tenure, outage.dependency === member.monitor);
-    });
-  };
-  const updates = written.filter(isWanted);
-  return {
-    groups,
-    updates: Map.groupBy(updates, ({ incident }) => groups.get(incident) ?? incident),
-  };
+    const asked = new Set(some);
+    const own = Map.groupBy(
+      some.flatMap((id) => places.get(id) ?? []),
+      ({ group }) => group,
+    );
+    const isWanted = ({ id, incident, at }: StatusUpdate): boolean => {
+      const [member, atMs, audience] = [places.get(incident), Date.parse(at), audiences.get(id)];
+      if (member === undefined) return false;
+      const isRead = (outage: GroupPlace): boolean =>
+        reader === null || tenures.isFor(reader, outage.monitor, clampToOutage(outage, atMs));
+      if (asked.has(incident) && isRead(member)) return true;
+      return (own.get(member.group) ?? []).some((outage) => {
+        const tenure = tenures.at(outage.monitor, clampToOutage(outage, atMs));
+        if (audience === undefined || tenure === undefined || !isRead(outage)) return false;
+        return explains(audience, tenure, outage.dependency === member.monitor);
+      });
+    };
+    const updates = written.filter(isWanted);
+    return {
+      groups,
+      updates: Map.groupBy(updates, ({ incident }) => groups.get(incident) ?? incident),
+    };
   };
 }
 

@@ -223,7 +223,7 @@ class Agency {
     for (const [client, before] of this.#received) {
       const [texts, when] = [await this.#read(client), `after "${action}"`];
       this.#received.set(client, texts);
-      this.#expectOwn(client, texts, when);
+      this.#expectOwn(client, { ...texts, ...media.readLate(client.id) }, when);
       if (before === null) this.#expectRead(client, texts);
       else if (!concerned.includes(client))
         expect(texts, `what ${client.id} gets ${when}`).toEqual(before);
