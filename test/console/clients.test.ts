@@ -57,8 +57,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     async function addMonitor(name: string): Promise<void> {
       await press('Add monitors');
       await dialog.getByRole('combobox').fill(name);
-      await dialog.getByRole('option', { name }).click();
-      await dialog.getByRole('combobox').blur();
+      await dialog.getByRole('combobox').press('Enter');
       await press(`Add ${name}`, dialog);
     }
 
