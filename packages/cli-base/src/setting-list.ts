@@ -3,8 +3,11 @@ import type { SettingDescription } from '@trustmonitor/coordinator';
 
 export const COMMAND_SETTINGS = {
   command: {
-    TM_URL: { unset: 'the local stack’s', what: 'The address of the API (`--url`).' },
-    TM_TOKEN: { unset: 'the local stack’s', what: 'The API token.' },
+    TM_URL: {
+      unset: 'the local stack’s, else that of `login`',
+      what: 'The address of the API (`--url`).',
+    },
+    TM_TOKEN: { unset: 'the local stack’s, else that of `login`', what: 'The API token.' },
     TM_TOKEN_FILE: { what: 'A file that holds it instead (`--token-file`).' },
     TM_DATA_DIR: {
       unset: '`.trustmonitor`, else the installed server’s',

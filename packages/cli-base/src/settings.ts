@@ -1,5 +1,5 @@
 /** The command's settings: the only file of this process that reads the environment. */
-import { existsSync } from 'node:fs';
+import { accessSync, constants, existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { COMMAND_SETTINGS } from './setting-list.ts';
@@ -32,7 +32,14 @@ export function readSettings(
     dataDirectory,
     /** Downloads shared by all data folders. */
     cacheDirectory: cacheDirectoryOf(env),
-    /** Null to use the local stack. */
+    /** Whether the data folder was chosen, or is one that this user can read. It then comes before a saved login. */
+    hasDataFolder: given(env['TM_DATA_DIR']) !== null || isReadable(dataDirectory),
+    /** Holds the servers that `login` has saved, with their secrets. */
+    loginsFile: join(
+      given(env['XDG_CONFIG_HOME']) ?? join(homeFolder(), '.config'),
+      'trustmonitor/logins.json',
+    ),
+    /** Null to use the local stack, or a saved login. */
     apiUrl: given(env['TM_URL']),
     apiToken: given(env['TM_TOKEN']),
     tokenFile: given(env['TM_TOKEN_FILE']),
@@ -58,6 +65,15 @@ export const postgresCache = (): string => join(cacheDirectoryOf(process.env), '
 function cacheDirectoryOf(env: NodeJS.ProcessEnv): string {
   const caches = given(env['XDG_CACHE_HOME']) ?? join(homeFolder(), '.cache');
   return given(env['TM_CACHE_DIR']) ?? join(caches, 'trustmonitor');
+}
+
+function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** An empty variable counts as unset. */

@@ -46,6 +46,7 @@ const ReportsPage = lazyPage(async () => (await import('./reports/reports.tsx'))
 
 const OnCallPage = lazyPage(async () => (await import('./on-call/on-call.tsx')).OnCallPage);
 const PeoplePage = lazyPage(async () => (await import('./people/people.tsx')).PeoplePage);
+const LoginPage = lazyPage(async () => (await import('./people/login.tsx')).LoginPage);
 const AccountPage = lazyPage(async () => (await import('./people/account.tsx')).AccountPage);
 
 const SettingsPage = lazyPage(async () => (await import('./settings/settings.tsx')).SettingsPage);
@@ -120,6 +121,7 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   'on-call': OnCallPage,
   people: PeoplePage,
   account: AccountPage,
+  login: LoginPage,
   settings: SettingsPage,
   downloads: DownloadsPage,
   diagnostics: DiagnosticsPage,

@@ -35,6 +35,7 @@ const PAGES = {
   'on-call': { path: '/on-call', title: 'On call' },
   people: { path: '/people', title: 'People' },
   account: { path: '/account', title: 'Your account' },
+  login: { path: '/login/:id', title: 'Command line' },
   settings: { path: '/settings', title: 'Settings' },
   downloads: { path: '/downloads', title: 'Downloads' },
   diagnostics: { path: '/diagnostics', title: 'Diagnostics' },
@@ -72,7 +73,7 @@ export function routeOf(path: string): Route {
 export function titleOf({ page, id }: Route): string {
   if (page === 'nowhere') return 'Page not found';
   const { title } = PAGES[page];
-  return id === '' || UUID.test(id) ? title : `${title} ${id}`;
+  return id === '' || page === 'login' || UUID.test(id) ? title : `${title} ${id}`;
 }
 
 export const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
@@ -171,5 +172,6 @@ export const TEAM_PAGES: readonly Route['page'][] = [
   'people',
   'account',
   'downloads',
+  'login',
   'nowhere',
 ];

@@ -18,6 +18,7 @@ import {
   IncidentResource,
   isTrustMonitorError,
   JoinTokenResource,
+  LOGIN_PREFIX,
   MonitorResource,
   PageOf,
   PlanResult,
@@ -259,9 +260,11 @@ export class ApiClient {
 
   /** A short-lived, one-time console link that signs in with this token's permissions. */
   async signInLink(): Promise<string> {
-    const { code } = await this.post('/v1/session/codes', SignInCode);
-    const { url, publicUrl = url.origin + url.pathname } = this.#location;
-    return `${publicUrl.replace(/\/+$/, '')}/#sign-in=${code}`;
+    const { url, token, publicUrl = url.origin + url.pathname } = this.#location;
+    const home = `${publicUrl.replace(/\/+$/, '')}/`;
+    // A person who has logged in through the browser signs in there as usual.
+    if (token?.startsWith(LOGIN_PREFIX) === true) return home;
+    return `${home}#sign-in=${(await this.post('/v1/session/codes', SignInCode)).code}`;
   }
 
   system(): Promise<SystemResource> {

@@ -1,6 +1,7 @@
-/** Finds the API and its token in the flags, the environment or the local stack's files. */
+/** Finds the API and its token in the flags, the environment, the local stack's files or the saved logins. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { outbound } from '@trustmonitor/outbound';
+import { normalizeUrl, readLogins } from './logins.ts';
 import { readTextFile } from '../read-within.ts';
 import type { Settings } from '../settings.ts';
 import { pathsOf, type StackPaths } from '../data-folder/paths.ts';
@@ -12,9 +13,13 @@ export interface ApiOptions {
   readonly url?: string | undefined;
   readonly tokenFile?: string | undefined;
   readonly data?: string | undefined;
+  /** That of the login which `--context` names. */
+  readonly savedToken?: string | undefined;
+  /** Called before each request that can change something. */
+  readonly onWrite?: ((url: URL) => void) | undefined;
 }
 
-export interface ApiLocation {
+export interface ApiLocation extends Pick<ApiOptions, 'onWrite'> {
   readonly url: URL;
   /** Null if none is needed, as for health checks. */
   readonly token: string | null;
@@ -38,8 +43,9 @@ export async function locateApi(options: ApiOptions, settings: Settings): Promis
   if (given === null && stack === null) throw await explainMissingStack(paths, settings);
   const url = parseUrl(given ?? (stack === null ? '' : await answeringUrl(stack)));
   const isLocal = stack !== null && isOneOf(stack, url);
-  const token = await findToken(options, settings, isLocal ? paths.adminTokenFile : null);
-  return { url, token, ...(given === null && { publicUrl: stack?.publicUrl }) };
+  const token = await findToken(options, settings, url, isLocal ? paths.adminTokenFile : null);
+  const { onWrite } = options;
+  return { url, token, onWrite, ...(given === null && { publicUrl: stack?.publicUrl }) };
 }
 
 async function explainMissingStack(
@@ -58,7 +64,7 @@ async function explainMissingStack(
     : 'start one with `trustmonitor up`, name its folder with --data';
   return new TrustMonitorError('stack.not_running', `no stack runs in ${paths.root}`, {
     where,
-    hint: `${advice}, or name an API with --url`,
+    hint: `${advice}, or name a server with \`trustmonitor login URL\` or --url`,
   });
 }
 
@@ -77,17 +83,22 @@ export async function locatePublicApi(
   return text === null ? null : { url: parseUrl(text), token: null };
 }
 
+/** A saved token goes only to the server that it was saved for. */
 async function findToken(
   options: ApiOptions,
   settings: Settings,
+  url: URL,
   localFile: string | null,
 ): Promise<string> {
   if (options.tokenFile !== undefined) return readToken(options.tokenFile);
+  if (options.savedToken !== undefined) return options.savedToken;
   if (settings.apiToken !== null) return settings.apiToken;
   const file = settings.tokenFile ?? localFile;
   if (file !== null) return readToken(file);
+  const login = (await readLogins(settings)).find((one) => one.url === normalizeUrl(url));
+  if (login !== undefined) return login.token;
   throw new TrustMonitorError('auth.missing', 'this API needs a token, and none was given', {
-    hint: 'name a file that holds one with --token-file, or set TM_TOKEN',
+    hint: `run \`trustmonitor login ${normalizeUrl(url)}\`, name a file that holds one with --token-file, or set TM_TOKEN`,
   });
 }
 
@@ -105,10 +116,11 @@ export async function readToken(file: string): Promise<string> {
   throw new TrustMonitorError('auth.missing', `${file} does not hold a token`, { where: file });
 }
 
-function parseUrl(text: string): URL {
+/** Throws `config.invalid`. */
+export function parseUrl(text: string, where = '--url (TM_URL)'): URL {
   if (URL.canParse(text) && /^https?:/i.test(text)) return new URL(text);
   throw new TrustMonitorError('config.invalid', `"${text}" is not an http or https URL`, {
-    where: '--url (TM_URL)',
+    where,
     hint: 'write it in full, such as http://127.0.0.1:7070',
   });
 }

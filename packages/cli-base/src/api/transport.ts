@@ -61,6 +61,7 @@ export function transportTo(location: ApiLocation): Transport {
   const writer = createApiClient({ ...limits, headersTimeout: WRITE_TIMEOUT_MS });
   return async (what) => {
     const isWrite = what.method !== 'GET' && what.method !== 'HEAD';
+    if (isWrite) location.onWrite?.(location.url);
     try {
       const body = await open(location, what, isWrite ? writer : reader);
       return await body.bytes();
@@ -138,10 +139,18 @@ export function asApiError(url: URL, cause: unknown): TrustMonitorError {
     `the API at ${url.origin} does not answer: ${reasonOf(cause)}`,
     {
       where: url.origin,
-      hint: 'is the stack running? `trustmonitor up` starts it; --url names another API',
+      hint: adviseOnSilence(url, cause),
       cause,
     },
   );
+}
+
+function adviseOnSilence({ hostname }: URL, cause: unknown): string {
+  if (certificateProblem(cause) !== null)
+    return 'use the name in its certificate; if a private authority has issued that, name its file in NODE_EXTRA_CA_CERTS';
+  return /^(?:localhost|127\.[\d.]+|\[::1\])$/.test(hostname)
+    ? 'is the stack running? `trustmonitor up` starts it; --url names another API'
+    : 'check the address, and that this machine can reach the server';
 }
 
 function reasonOf(cause: unknown): string {
@@ -213,7 +222,7 @@ function codeOfStatus(status: number): ErrorCode {
 
 function hintFor(code: ErrorCode): string | undefined {
   if (code === 'auth.missing' || code === 'auth.refused') {
-    return 'check --token-file or TM_TOKEN: the token may be revoked, or belong to another network';
+    return 'run `trustmonitor login` again, or check --token-file or TM_TOKEN: the token may be revoked, or belong to another network';
   }
   return code === 'auth.forbidden' ? 'use a token whose scopes cover this' : undefined;
 }

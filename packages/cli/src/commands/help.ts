@@ -32,7 +32,7 @@ Examples:
   trustmonitor monitors edit shop-example interval=1m
   trustmonitor channels add ops type=slack url=https://hooks.slack.com/...
 
-Users, tokens, on call, silences, SLOs, evidence and more: trustmonitor help all
+Login, users, on call, silences, SLOs, evidence and more: trustmonitor help all
 `;
 }
 

@@ -1,6 +1,7 @@
 /** All commands, in the order of `help all`. */
 import { Command } from 'commander';
 import type { Context } from '@trustmonitor/cli-base/context';
+import { chooseServer } from '../platform/api/choose-server.ts';
 import { listReferences } from '../platform/names/references.ts';
 import { formatFirstHelp, helpCommand } from './help.ts';
 
@@ -45,6 +46,13 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       () => import('./server/coordinator.ts'),
     ],
     ['agent', 'run an agent, or join it to a network', () => import('./agents/agent.ts')],
+  ],
+  'Connect:': [
+    ['login', 'sign in to a server, and save it', () => import('./connect/login.ts')],
+    ['logout', 'sign out of a server, and forget it', () => import('./connect/logout.ts')],
+    ['whoami', 'show the server, and who you are there', () => import('./connect/whoami.ts')],
+    ['context', 'list the saved servers, or choose one', () => import('./connect/context.ts')],
+    ['api', 'make any request to the API', () => import('./connect/api.ts')],
   ],
   'Monitor:': [
     [
@@ -192,6 +200,7 @@ export async function programOf(context: Context, args?: readonly string[]): Pro
     .helpOption('-h, --help', 'print help')
     .configureHelp({ formatHelp: formatFirstHelp })
     .hook('preAction', async (_program, command) => {
+      await chooseServer(command, context);
       const references = listReferences(command);
       if (references.length === 0) return;
       const { resolveReferences } = await import('../platform/names/resolve.ts');

@@ -7,6 +7,14 @@ export const sessionSamples = (token: string) => ({
   'GET /v1/session': () => ({ path: '/v1/session', status: 200 }),
   'GET /v1/session/ways': () => ({ path: '/v1/session/ways', status: 200 }),
   'POST /v1/session/codes': () => ({ path: '/v1/session/codes', status: 201 }),
+  'GET /v1/session/logins/{hash}': () => ({
+    path: `/v1/session/logins/${'0'.repeat(64)}`,
+    status: 200,
+  }),
+  'PUT /v1/session/logins/{hash}': () => ({
+    path: `/v1/session/logins/${'0'.repeat(64)}`,
+    status: 403,
+  }),
   'POST /v1/session': () => ({
     path: '/v1/session',
     status: 201,

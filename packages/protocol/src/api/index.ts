@@ -38,6 +38,7 @@ export * from './regions.ts';
 export * from './notices.ts';
 export * from './page.ts';
 export * from './import-owner.ts';
+export * from './login.ts';
 export * from './outage-length.ts';
 export * from './owner.ts';
 export * from './plan.ts';

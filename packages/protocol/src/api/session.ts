@@ -68,3 +68,7 @@ export const SignInWays = Strict({
   ),
 });
 export type SignInWays = Static<typeof SignInWays>;
+
+/** A sign-in of the command line. */
+export const LoginResource = Strict({ isApproved: Type.Boolean() });
+export type LoginResource = Static<typeof LoginResource>;

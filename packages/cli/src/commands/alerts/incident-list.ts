@@ -10,7 +10,12 @@ import {
 import { Command } from 'commander';
 import { connectApi } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
-import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import {
+  collect,
+  positiveInteger,
+  withApiData,
+  type ApiDataOptions,
+} from '../../platform/input/options.ts';
 import { chooseLimit, withPeriod, type PeriodOptions } from '../../platform/input/period.ts';
 import { periodQuery } from '../../platform/input/times.ts';
 import { printCsv } from '../../platform/output/csv.ts';
@@ -20,12 +25,22 @@ import { mentionDeclared } from '../status-pages/incident-commands.ts';
 
 interface ListOptions extends ApiDataOptions, PeriodOptions {
   readonly open?: boolean;
+  readonly monitor?: string;
+  readonly group?: string;
+  readonly label?: string[];
   readonly limit?: number;
 }
 
 export const withFilters = (base: Command): Command =>
   withPeriod(withApiData(base))
     .option('--open', 'show only open incidents')
+    .option('--monitor <monitor>', 'only those of this monitor')
+    .option('--group <group>', 'only those of this group of monitors')
+    .option(
+      '--label <name=value>',
+      'only those of monitors with this label; can be repeated',
+      collect,
+    )
     .option(
       '-n, --limit <count>',
       'how many (default: 50; all with --from or --csv)',
@@ -40,13 +55,16 @@ export function listCommand(context: Context): Command {
       const period = periodQuery(options);
       const api = await connectApi(options, context.settings);
       const state = options.open === true ? 'open' : undefined;
-      const all = await api.incidents({ state, ...period, limit: chooseLimit(options, 50) });
+      const { monitor, group, label } = options;
+      const filter = { state, monitor, group, label, ...period } as const;
+      const all = await api.incidents({ ...filter, limit: chooseLimit(options, 50) });
       const { terminal } = context;
       if (options.json === true) terminal.json(all);
       else if (options.csv === true) printCsv(terminal, INCIDENTS_CSV, all);
       else if (all.length > 0) printIncidents(all, context);
       else if ((period.from ?? period.to) !== undefined)
         terminal.say('No incident matches in this period.');
+      else if ((monitor ?? group ?? label) !== undefined) terminal.say('No incident matches.');
       else terminal.say(options.open === true ? 'No incident is open.' : 'No incidents so far.');
       if (options.json === true || options.csv === true) return;
       const shown = all.flatMap((incident) => incident.regions);

@@ -6,7 +6,7 @@ import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import type { Context } from '@trustmonitor/cli-base/context';
 import type { ClusterOptions } from '../../discovery/kubernetes/index.ts';
 import type { Source, Watcher } from '../../discovery/source.ts';
-import { ownerName, withApi } from '../../platform/input/options.ts';
+import { ownerName, withAddress } from '../../platform/input/options.ts';
 import { printable } from '@trustmonitor/cli-base/output/printable';
 import { listenForStop } from '@trustmonitor/supervisor/stack/stop-request';
 
@@ -57,7 +57,7 @@ export function command(context: Context): Command {
 }
 
 function sourceCommand(name: string): Command {
-  return withApi(new Command(name))
+  return withAddress(new Command(name))
     .option('--all', 'also take public routes that are not labelled')
     .option('--print', 'print a monitors file once, without a server')
     .option('--owner <name>', 'owner of the monitors (named after the source)', ownerName)

@@ -6,7 +6,15 @@ import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 export const dataOption = ['--data <dir>', 'data folder of the local stack (TM_DATA_DIR)'] as const;
 export const jsonOption = ['--json', 'print JSON'] as const;
 
-export function withApi(command: Command): Command {
+export const CONTEXT_FLAGS = '--context <context>';
+
+export const withApi = (command: Command): Command =>
+  withAddress(command).addOption(
+    new Option(CONTEXT_FLAGS, 'a server that `login` has saved').conflicts('url'),
+  );
+
+/** For a command whose `--context` is that of Kubernetes. */
+export function withAddress(command: Command): Command {
   return command
     .option('--url <url>', 'address of the TrustMonitor server (TM_URL)')
     .option('--token-file <file>', 'file that holds the API token (TM_TOKEN_FILE)')

@@ -69,7 +69,7 @@ async function touchSession(db: Queryable, hash: string): Promise<void> {
 }
 
 interface SessionRow {
-  /** SHA-256 of the cookie's value, in hex. */
+  /** SHA-256 of its secret, in hex. */
   readonly hash: string;
   readonly token: Uuid7;
   readonly isTrusted: boolean;
@@ -77,18 +77,20 @@ interface SessionRow {
   readonly address: string | null;
 }
 
-/** It lasts `hours`, and no longer than its token. */
+/** It lasts `hours`, and no longer than its token. False if there is one with this hash. */
 export async function insertSession(
   tx: Queryable,
   { hash, token, hours, isTrusted, device, address }: SessionRow & { readonly hours: number },
-): Promise<void> {
-  await tx.query(
+): Promise<boolean> {
+  const { rowCount } = await tx.query(
     `insert into session (hash, token_id, expires_at, is_trusted, device, address)
      select decode($1, 'hex'), id, least($now + make_interval(hours => $3), token.expires_at),
             $4, $5, $6
-       from token where uid = $2`,
+       from token where uid = $2
+     on conflict (hash) do nothing`,
     [hash, token, hours, isTrusted, device, address],
   );
+  return rowCount === 1;
 }
 
 export interface StoredSession extends SessionRow {

@@ -96,6 +96,21 @@ export async function beginSession(
   return { id, endsAt: begun.expiresAt, token: begun.token };
 }
 
+/** Begins the session of a command line that knows the secret of `hash`. Throws `resource.exists` if it has begun already. */
+export function approveLogin(
+  database: Database,
+  { hash, token }: { readonly hash: string; readonly token: Uuid7 },
+  actor: Actor,
+): Promise<void> {
+  return database.transaction(async (tx) => {
+    const terms = { hours: TRUSTED_HOURS, isTrusted: true, device: 'Command line' };
+    if (!(await insertSession(tx, { hash, token, ...terms, address: actor.address })))
+      throw new TrustMonitorError('resource.exists', 'this sign-in has been approved already');
+    const detail = { by: 'command line' };
+    await insertAudit(tx, { actor, action: 'session.begun', subject: token, detail });
+  });
+}
+
 export function endSession(
   database: Database,
   { hash, token }: { readonly hash: string; readonly token: Uuid7 },

@@ -1,6 +1,7 @@
 /** Opens the key ring through the running coordinator, or else from its file. */
 import { requireRingRoom, shrinkRings, type TrustedKeyRing } from '@trustmonitor/evidence';
 import {
+  decodeText,
   isTrustMonitorError,
   KeyRingResource,
   parserOf,
@@ -21,8 +22,9 @@ const rootParser = parserOf(RootFile, 'keyring.invalid');
 
 export interface Chain {
   readonly paths: StackPaths;
-  /** The pinned root, always read locally: an API cannot vouch for itself. */
   readonly root: RootFile;
+  /** Set if this machine has no root file, so `root` is the server's. An API cannot vouch for itself, so a root key must recognise it. */
+  readonly servedRoot?: RootFile;
   readonly ring: TrustedKeyRing;
   /** Whether it comes from a running coordinator, and not from a file that may be outdated. */
   readonly isServed: boolean;
@@ -32,19 +34,22 @@ export interface Chain {
   publish(envelopes: readonly Envelope[]): Promise<void>;
 }
 
-/** Throws `keyring.invalid`, or `config.invalid` when this machine has no root file. */
+/** Throws `keyring.invalid`, or `config.invalid` without a root file and a server. */
 export async function openChain(options: ApiOptions, settings: Settings): Promise<Chain> {
   const paths = localPaths(options, settings);
-  const root = await readRoot(paths);
+  const local = await readRoot(paths);
   const api = await connectApi(options, settings).catch((error: unknown) => {
     if (isTrustMonitorError(error, 'stack.not_running')) return null;
     throw error;
   });
-  if (api === null) return onDisk(paths, root);
+  const orElse = ', or its server with `trustmonitor login URL`; `keys init` makes a new network';
+  if (api === null) return onDisk(paths, local ?? refuseWithoutRoot(paths, orElse));
+  const root = local ?? rootParser.parseJson(decodeText(await api.bytes('/v1/keys/root')));
   const served = await api.keyRings();
   return {
     paths,
     root,
+    ...(local === null && { servedRoot: root }),
     ring: trustedRing(served, root),
     isServed: true,
     listOffline: async () => {
@@ -66,12 +71,15 @@ export function describePublished({ isServed, paths }: Chain, version: number): 
   );
 }
 
-async function readRoot(paths: StackPaths): Promise<RootFile> {
+async function readRoot(paths: StackPaths): Promise<RootFile | null> {
   const text = await readIfExists(paths.rootFile);
-  if (text !== null) return rootParser.parseJson(text, paths.rootFile);
+  return text === null ? null : rootParser.parseJson(text, paths.rootFile);
+}
+
+export function refuseWithoutRoot(paths: StackPaths, orElse = ''): never {
   throw new TrustMonitorError('config.invalid', `there is no root file ${paths.rootFile}`, {
     where: '--data (TM_DATA_DIR)',
-    hint: 'name the folder that holds the network’s root.json and keys, or make them: keys init',
+    hint: `name the folder that holds the network’s root.json${orElse}`,
   });
 }
 

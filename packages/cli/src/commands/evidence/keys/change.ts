@@ -14,6 +14,7 @@ import {
   type LogGap,
   type KeyRing,
   type RingCover,
+  type RootFile,
   type RootKey,
 } from '@trustmonitor/protocol';
 import { existsSync } from 'node:fs';
@@ -147,7 +148,7 @@ export async function rootSigners(
     passphrases = {},
     signers: held,
   }: Pick<ChangeOptions, 'rootKey' | 'passphraseFile' | 'passphrases' | 'signers'>,
-  { paths }: Pick<Chain, 'paths'>,
+  { paths, servedRoot }: Pick<Chain, 'paths' | 'servedRoot'>,
   roots: readonly RootKey[],
 ): Promise<[Signer, ...Signer[]]> {
   if (held !== undefined) return held;
@@ -172,7 +173,19 @@ export async function rootSigners(
     }
     signers.push(signer);
   }
+  if (servedRoot !== undefined) requireRecognised(servedRoot, signers);
   return signers as [Signer, ...Signer[]];
+}
+
+/** A server could list this key in a ring of its own making. Only a ring that goes back to the key itself is signed. */
+function requireRecognised({ keys, threshold }: RootFile, signers: readonly Signer[]): void {
+  const others = keys.filter(({ kid }) => !signers.some((signer) => signer.kid === kid));
+  if (others.length < threshold) return;
+  throw new TrustMonitorError(
+    'config.invalid',
+    'the server’s root file also has other roots, so your key cannot confirm it and nothing was signed',
+    { where: '--data', hint: 'name a folder that holds your own copy of the network’s root.json' },
+  );
 }
 
 function noRootKey(file: string, wasNamed: boolean): TrustMonitorError {

@@ -1,5 +1,5 @@
 /** `trustmonitor keys list` */
-import type { TrustedKeyRing } from '@trustmonitor/evidence';
+import { rootFingerprint, type TrustedKeyRing } from '@trustmonitor/evidence';
 import type { RingKey } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import type { Context } from '@trustmonitor/cli-base/context';
@@ -9,10 +9,14 @@ import { openChain } from './chain.ts';
 
 export function listCommand(context: Context): Command {
   return withApiData(new Command('list'))
-    .description('list the keys of the newest key ring, verified from this machine’s root file')
+    .description('list the keys of the newest key ring')
     .action(async (options: ApiDataOptions) => {
       const { terminal, settings } = context;
-      const { ring } = await openChain(options, settings);
+      const { ring, servedRoot } = await openChain(options, settings);
+      if (servedRoot !== undefined)
+        terminal.say(
+          `This is the server’s own word. Its fingerprint is ${rootFingerprint(servedRoot)}.`,
+        );
       if (options.json === true) {
         terminal.json(ring.document);
         return;

@@ -3,7 +3,7 @@ import { rootFingerprint, strictRootFile, vouchedRing } from '@trustmonitor/evid
 import { Command } from 'commander';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { writeRootFile } from '@trustmonitor/supervisor/stack/keys';
-import { openChain } from './chain.ts';
+import { openChain, refuseWithoutRoot } from './chain.ts';
 import { changeRing } from './change.ts';
 import { isDeferred, withRoot, type ChangeOptions } from './options.ts';
 
@@ -15,7 +15,10 @@ export function strictCommand(context: Context): Command {
 
 async function makeStrict(options: ChangeOptions, context: Context): Promise<void> {
   const { terminal, settings } = context;
-  if (!(await openChain(options, settings)).ring.isWitnessed) {
+  const before = await openChain(options, settings);
+  // It rewrites the root file, which the coordinators read.
+  if (before.servedRoot !== undefined) refuseWithoutRoot(before.paths);
+  if (!before.ring.isWitnessed) {
     await changeRing(options, context, ({ ring: { ring } }) => ({ ring: vouchedRing(ring) }));
     if (isDeferred(options)) {
       terminal.say(`Once it is published, run "${settings.commandName} keys strict" again.`);

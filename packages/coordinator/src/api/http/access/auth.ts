@@ -1,5 +1,5 @@
 /** Authentication and authorisation, by bearer token or session. */
-import { TrustMonitorError, covers, type Scope } from '@trustmonitor/protocol';
+import { LOGIN_PREFIX, TrustMonitorError, covers, type Scope } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { readOrCreate } from '../../../platform/runtime/private-file.ts';
 import type { Actor } from '../../../platform/store/audit.ts';
@@ -25,7 +25,7 @@ declare module 'fastify' {
     actor: Actor;
     /** The token that authorised the request; null on public routes. */
     token: StoredToken | null;
-    /** When the caller's session expires; null for a bearer token. */
+    /** When the caller's session expires; null for an API token. */
     sessionEndsAt: Date | null;
     /** Ends with the token or the session; null on public routes. */
     permission: Permission | null;
@@ -105,7 +105,7 @@ const widestReach = ({ scopes, teamRoles }: StoredToken): Reach =>
 
 interface Caller {
   readonly token: StoredToken;
-  /** Null for a bearer token. */
+  /** Null for an API token. */
   readonly session: { readonly hash: string; readonly endsAt: Date } | null;
 }
 
@@ -115,6 +115,7 @@ async function identifyBearer(
   db: Queryable,
   cache: TokenCache | null,
 ): Promise<Caller> {
+  if (bearer.startsWith(LOGIN_PREFIX)) return findSession(bearer, db, cache);
   const token = await findToken(db, bearer, cache);
   if (token === null) throw new TrustMonitorError('auth.refused', 'the token is not valid');
   return { token, session: null };
@@ -133,7 +134,16 @@ async function identifySession(
     });
   }
   requireSameOrigin(request);
-  const hash = hashToken(id);
+  return findSession(id, database, cache);
+}
+
+/** Throws `auth.refused`. */
+async function findSession(
+  secret: string,
+  database: Queryable,
+  cache: TokenCache | null,
+): Promise<Caller> {
+  const hash = hashToken(secret);
   const session = await (cache === null
     ? useSession(database, hash)
     : cache.useSession(database, hash));

@@ -46,6 +46,7 @@ export const CONSOLE_PATHS = [
   '/on-call',
   '/people',
   '/account',
+  '/login/*',
   '/status-pages',
   '/status-pages/*',
   '/import',

@@ -8,10 +8,11 @@ import {
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { isOverHttps, sessionCookie, sessionIdOf } from '../../http/cookie.ts';
+import { loginRoutes } from './logins.ts';
 import { oidcRoutes } from './oidc.ts';
 import { signIn, endSession, makeCode } from '../../../manage/sign-in/sessions.ts';
 import { hashToken } from '../../../platform/runtime/token.ts';
-import { callerIn } from '../../http/access/auth.ts';
+import { bearerOf, callerIn } from '../../http/access/auth.ts';
 import { accountRoutes } from './accounts.ts';
 import { sendSession, showSession } from './show-session.ts';
 import { visitorOf } from './visitor.ts';
@@ -21,6 +22,7 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
   const { database, settings } = context;
   oidcRoutes(app, context);
   accountRoutes(app, context);
+  loginRoutes(app, context);
 
   api.get('/v1/session', {
     config: { absentStatus: 401 },
@@ -51,7 +53,7 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
     summary: 'Sign out',
     handler: async (request, reply) => {
       const isSecure = isOverHttps(request, settings.publicUrl);
-      const id = sessionIdOf(request, isSecure);
+      const id = bearerOf(request) ?? sessionIdOf(request, isSecure);
       const token = callerIn(request).id;
       if (id !== null) await endSession(database, { hash: hashToken(id), token }, request.actor);
       const cookie = sessionCookie('', 0, isSecure);
