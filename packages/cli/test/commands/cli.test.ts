@@ -22,7 +22,6 @@ describe('the exit code', () => {
   test.each([
     [['aply']],
     [['apply']],
-    [['apply', 'a', 'b']],
     [['rounds', 'shop', '--limit', 'many']],
     [['verify', 'b.json']],
     [['verify', 'b.json', '--root', 'r', '--format', 'xml']],

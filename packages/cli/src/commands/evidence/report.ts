@@ -28,7 +28,7 @@ export function command(context: Context): Command {
     .option('--monitor <monitor>', 'id or name of the monitor')
     .addOption(new Option('--group <name>', 'one PDF for all its monitors').conflicts('monitor'))
     .addOption(
-      new Option('--client <id>', 'the same for a client, also a removed one').conflicts([
+      new Option('--client <client>', 'the same for a client, also a removed one').conflicts([
         'monitor',
         'group',
       ]),

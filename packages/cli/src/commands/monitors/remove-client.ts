@@ -40,7 +40,7 @@ const Deliveries = Strict({ deliveries: Type.Array(ReportEmailOutcome) });
 export const removeCommand = (context: Context): Command =>
   withApiData(new Command('remove'))
     .description("end a client's status page, channel, SLA and shared links")
-    .argument('<client>', 'its id, or the name of its group')
+    .argument('<name>', 'the client’s id, or the name of its group')
     .option('--delete-monitors', 'also delete its monitors, which otherwise stay without a client')
     .option('--include-owned', 'also remove what a monitors file owns')
     .option('--email-report', 'email the last report to those who got the monthly one')

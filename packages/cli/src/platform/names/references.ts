@@ -7,6 +7,7 @@ import type { Command } from 'commander';
 export const NAMED_KINDS = [
   'monitor',
   'channel',
+  'client',
   'personal-channel',
   'rotation',
   'source',
