@@ -8,6 +8,7 @@ import { failureTables } from './failures.mjs';
 import { fieldTables, judgementTables } from './fields.mjs';
 import { limitTables } from './limits.mjs';
 import { withNotice, withParts } from './markdown.mjs';
+import { withMonitorSchema } from './monitor-crd.ts';
 import { settingTables } from './settings.mjs';
 import { spellingTables } from './spellings.mjs';
 
@@ -21,10 +22,14 @@ const PARTS = {
   'docs/reference/upgrades.md': judgementTables,
 };
 
-for (const [path, partsOf] of Object.entries(PARTS)) {
+async function update(path, rewrite) {
   const page = await readFile(join(ROOT, path), 'utf8');
-  const wanted = withNotice(withParts(page, await partsOf()));
-  if (wanted === page) continue;
+  const wanted = await rewrite(page);
+  if (wanted === page) return;
   process.stdout.write(`${path}\n`);
   if (!process.argv.includes('--check')) await writeFile(join(ROOT, path), wanted);
 }
+
+for (const [path, partsOf] of Object.entries(PARTS))
+  await update(path, async (page) => withNotice(withParts(page, await partsOf())));
+await update('deploy/kubernetes/trustmonitor/files/monitor-crd.yaml', withMonitorSchema);

@@ -88,3 +88,21 @@ test.skipIf(isSkipped)(
     await expect(admitPods(cluster)).rejects.toThrow(/violates PodSecurity \W+restricted/);
   },
 );
+
+test.skipIf(isSkipped)('one install runs the image with everything in it', async () => {
+  const { cluster, upgrade } = await startRestricted();
+  const notes = await upgrade(CHART, ...set('standalone.enabled=true'));
+  expect(notes).toContain('exec tm-trustmonitor-0 -- trustmonitor console');
+  expect(await admitPods(cluster)).toEqual(['tm']);
+  const path = '/apis/apps/v1/namespaces/tm/statefulsets/tm-trustmonitor';
+  const pod = JSON.stringify((await cluster.call<Workload>('GET', path)).spec.template.spec);
+  expect(pod).toMatch(/"image":"trustmonitor:[\d.]+-standalone"/);
+  expect(pod).not.toMatch(/"secretName"|"command"|DATABASE_URL/);
+
+  await upgrade(
+    CHART,
+    '--reuse-values',
+    ...set('discovery.enabled=true,discovery.owner=kubernetes/test'),
+  );
+  expect(await admitPods(cluster)).toEqual(['tm-discovery', 'tm']);
+});

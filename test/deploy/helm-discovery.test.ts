@@ -17,9 +17,12 @@ test('may list and watch what it reads, and write only statuses and events', () 
   const rights = rules.flatMap(({ resources, verbs }) =>
     resources.map((one) => `${one}: ${verbs.join()}`),
   );
+  expect(rules.find(({ resources }) => resources.includes('secrets'))).toMatchObject({
+    resourceNames: ['trustmonitor-credentials'],
+  });
   const read = KINDS.map(({ plural }) => `${plural}: list,watch`);
   expect(rights.toSorted()).toEqual(
-    [...read, 'events: create', 'monitors/status: patch'].toSorted(),
+    [...read, 'events: create', 'monitors/status: patch', 'secrets: get'].toSorted(),
   );
 });
 

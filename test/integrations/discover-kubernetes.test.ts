@@ -2,6 +2,9 @@
 // @module-tag scenario
 // @module-tag soak
 import { execFile, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';
 import { makeCertificate } from '@trustmonitor/testkit/targets';
@@ -104,6 +107,78 @@ test.skipIf(isSkipped)(
       .poll(() => readStatus(cluster, shop))
       .toMatchObject({ id: 'default-shop', verdict: 'up' });
     await expect.poll(() => listEvents(cluster, 'typo')).toMatchObject([{ type: 'Warning' }]);
+    expect(await discoverer.end('SIGTERM')).toBe(0);
+  },
+);
+
+test.skipIf(isSkipped)(
+  'a Monitor has a schema, and follows the Secret that it refers to',
+  async () => {
+    const { api } = network!;
+    const cluster = await KubeCluster.start();
+    const env = await installChart(cluster);
+    const seen = new Set<string | undefined>();
+    const target = createServer((request, response) => {
+      seen.add(request.headers.authorization);
+      response.end();
+    }).listen(0, '127.0.0.1');
+    await once(target, 'listening');
+    onTestFinished(async () => {
+      for (const id of Object.keys(await monitorsOf(api, owner)))
+        await api.call('DELETE', `/v1/monitors/${id}`);
+      target.close();
+    });
+    const url = `http://127.0.0.1:${(target.address() as AddressInfo).port}/`;
+    const withSecret = (name: string, key: string) => ({
+      url,
+      interval: '2s',
+      http: { auth: { bearer: { secretKeyRef: { name, key } } } },
+    });
+    const putSecret = (name: string, token: string) =>
+      cluster.apply({
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: { name },
+        stringData: { token },
+      } as Manifest);
+    await putSecret('trustmonitor-credentials', 'first-value');
+    await putSecret('database', 'not-for-monitors');
+    const [foreign, keyless] = [
+      monitor('foreign', withSecret('database', 'token')),
+      monitor('keyless', withSecret('trustmonitor-credentials', 'none')),
+    ];
+    await cluster.apply(
+      monitor('login', withSecret('trustmonitor-credentials', 'token')),
+      foreign,
+      keyless,
+    );
+
+    // As `kubectl apply` asks.
+    const path =
+      '/apis/discovery.trustmonitor/v1/namespaces/default/monitors?fieldValidation=Strict&dryRun=All';
+    const create = (spec: object) => cluster.call('POST', path, monitor('tried', { url, ...spec }));
+    await create({
+      interval: 30,
+      quorum: 'all',
+      assertions: ['status == 200'],
+      labels: { a: 'b' },
+    });
+    await expect(create({ intervall: '1m' })).rejects.toThrow(/unknown field \W+spec.intervall/);
+    await expect(create({ http: { metod: 'GET' } })).rejects.toThrow('spec.http.metod');
+    await expect(create({ type: 'htp' })).rejects.toThrow('Unsupported value');
+
+    const discoverer = await startDiscoverer(api, env, [
+      'kubernetes',
+      `--owner=${owner}`,
+      '--interval=2s',
+    ]);
+    await expect.poll(() => seen).toContain('Bearer first-value');
+    await putSecret('trustmonitor-credentials', 'second-value');
+    await expect.poll(() => seen).toContain('Bearer second-value');
+    expect(JSON.stringify(await readStatus(cluster, foreign))).toContain('may refer only to');
+    expect(JSON.stringify(await readStatus(cluster, keyless))).toContain('has no value for none');
+    expect(Object.keys(await monitorsOf(api, owner))).toEqual(['default-login']);
+    expect(JSON.stringify([await monitorsOf(api, owner), discoverer.log])).not.toContain('-value');
     expect(await discoverer.end('SIGTERM')).toBe(0);
   },
 );

@@ -4,7 +4,7 @@
 # A published chart names its image. From a clone, name the one that you built and pushed. A digest overrides the tag.
 image:
   repository: trustmonitor
-  # Defaults to the chart's appVersion.
+  # Defaults to the chart's appVersion, followed by `-standalone` if that is enabled.
   tag: ''
   digest: ''
   pullPolicy: IfNotPresent
@@ -23,6 +23,15 @@ ca:
   secret: ''
   configMap: ''
   key: ca.crt
+
+# One pod with the server, PostgreSQL, the broker and an agent, on one volume. It needs no Secrets. It takes the values of
+# `coordinator`, except its replicas, keys, database and broker.
+standalone:
+  enabled: false
+  storage:
+    size: 10Gi
+    # Defaults to the cluster's storage class.
+    className: ''
 
 coordinator:
   # Set to false in an agents-only cluster.
@@ -147,7 +156,7 @@ agents:
   # affinity and the four extra lists. Its settings and podLabels are merged with those above.
   regions: []
 
-# Monitors from Ingresses, HTTPRoutes, Services and Monitor resources (docs/discovery.md). It talks to
+# Monitors from Ingresses, HTTPRoutes, GRPCRoutes, Services and Monitor resources (docs/discovery.md). It talks to
 # the same API as the agents.
 discovery:
   enabled: false
@@ -160,6 +169,8 @@ discovery:
   all: false
   # It gets rights only in these namespaces. Empty: in the whole cluster.
   namespaces: []
+  # The names of the only Secrets that it may read, for Monitors in their namespace. Empty: trustmonitor-credentials.
+  secrets: []
   # How long the monitor of a deleted object stays at least.
   grace: 15m
   # Set to false if another release or an administrator installs files/monitor-crd.yaml.

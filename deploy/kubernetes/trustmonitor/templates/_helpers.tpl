@@ -37,12 +37,22 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{ ternary . (toJson .) (kindIs "string" .) | quote }}
 {{- end -}}
 
+{{/* `helm upgrade --reuse-values` from an earlier chart leaves out `standalone`. */}}
+{{- define "trustmonitor.isStandalone" -}}
+{{- if (.Values.standalone).enabled -}}
+{{- if not .Values.coordinator.enabled -}}
+{{- fail "standalone.enabled: its pod is the coordinator; leave coordinator.enabled on" -}}
+{{- end -}}
+yes
+{{- end -}}
+{{- end -}}
+
 {{- define "trustmonitor.image" -}}
 {{- with .Values.image -}}
 {{- if .digest -}}
 {{ .repository }}@{{ .digest }}
 {{- else -}}
-{{ .repository }}:{{ default $.Chart.AppVersion .tag }}
+{{ .repository }}:{{ .tag | default (print $.Chart.AppVersion (ternary "" "-standalone" (empty (include "trustmonitor.isStandalone" $)))) }}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -2,19 +2,37 @@
 {{- if .enabled }}
 {{- $name := include "trustmonitor.fullname" $ }}
 {{- $hasCa := include "trustmonitor.hasCa" $ }}
+{{- $isStandalone := include "trustmonitor.isStandalone" $ }}
 apiVersion: apps/v1
-kind: Deployment
+kind: {{ if $isStandalone }}StatefulSet{{ else }}Deployment{{ end }}
 metadata:
   name: {{ $name }}
   labels:
     {{- include "trustmonitor.labels" $ | nindent 4 }}
     app.kubernetes.io/component: coordinator
 spec:
+  {{- if $isStandalone }}
+  replicas: 1
+  serviceName: {{ $name }}
+  # With OrderedReady, a pod that cannot start would also block the upgrade that fixes it.
+  podManagementPolicy: Parallel
+  # Helm does not own the claim, so uninstalling keeps the data and the keys.
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with ($.Values.standalone.storage).className }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests: { storage: {{ ($.Values.standalone.storage).size | default "10Gi" }} }
+  {{- else }}
   replicas: {{ .replicas }}
   # Start each new pod before stopping an old one.
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+  {{- end }}
   selector:
     matchLabels:
       {{- include "trustmonitor.selector" $ | nindent 6 }}
@@ -37,8 +55,8 @@ spec:
       serviceAccountName: {{ . | quote }}
       {{- end }}
       enableServiceLinks: false
-      # The delay of preStop, and a graceful shutdown of at most 10 s.
-      terminationGracePeriodSeconds: 30
+      # The delay of preStop, and a graceful shutdown of at most 10 s. PostgreSQL takes longer.
+      terminationGracePeriodSeconds: {{ if $isStandalone }}60{{ else }}30{{ end }}
       securityContext:
         {{- include "trustmonitor.podSecurity" . | nindent 8 }}
       {{- with $.Values.imagePullSecrets }}
@@ -62,6 +80,12 @@ spec:
         - name: coordinator
           image: {{ include "trustmonitor.image" $ | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          {{- $own := printf "http://%s.%s.svc:%v" $name $.Release.Namespace .service.port }}
+          {{- if $isStandalone }}
+          {{- /* Without an address, people come through `kubectl port-forward`. Agents in the cluster need the Service. */}}
+          {{- if not $.Values.agents.regions }}{{ $own = "http://localhost:7070" }}{{ end }}
+          env:
+          {{- else }}
           # Run it directly: the image's default command would start it as a child process.
           command: [node, /opt/trustmonitor/packages/coordinator/dist/main.js]
           env:
@@ -71,12 +95,6 @@ spec:
             - { name: TM_NATS_ADVERTISE, value: {{ . | quote }} }
             {{- end }}
             - { name: TM_NETWORK, value: {{ $.Values.network | quote }} }
-            - { name: TM_HTTP_ADDR, value: '0.0.0.0:7070' }
-            {{- $own := printf "http://%s.%s.svc:%v" $name $.Release.Namespace .service.port }}
-            - { name: TM_PUBLIC_URL, value: {{ default $own .publicUrl | quote }} }
-            {{- with .trustedProxies }}
-            - { name: TM_TRUSTED_PROXIES, value: {{ join "," . | quote }} }
-            {{- end }}
             - { name: TM_STATE_FILE, value: /tmp/coordinator.state }
             - { name: TM_CACHE_DIR, value: /var/tmp/trustmonitor }
             - { name: TM_ROOT_FILE, value: /run/trustmonitor/keys/root.json }
@@ -89,6 +107,12 @@ spec:
             - { name: TM_NATS_ACCOUNT_SEED_FILE, value: /run/trustmonitor/keys/nats-account.nk }
             - { name: TM_ADMIN_TOKEN_FILE, value: /run/trustmonitor/keys/admin.token }
             - { name: TM_SECRET_KEY_FILE, value: /run/trustmonitor/keys/secret.key }
+          {{- end }}
+            - { name: TM_HTTP_ADDR, value: '0.0.0.0:7070' }
+            - { name: TM_PUBLIC_URL, value: {{ default $own .publicUrl | quote }} }
+            {{- with .trustedProxies }}
+            - { name: TM_TRUSTED_PROXIES, value: {{ join "," . | quote }} }
+            {{- end }}
             {{- if $hasCa }}
             - { name: NODE_EXTRA_CA_CERTS, value: /run/trustmonitor/ca/ca.pem }
             {{- end }}
@@ -123,10 +147,12 @@ spec:
           {{- include "trustmonitor.extraEnv" . | nindent 10 }}
           ports:
             - { name: http, containerPort: 7070, protocol: TCP }
+          {{- if not $isStandalone }}
           # Nodes and ingress controllers still send new connections for a moment after a pod's deletion.
           # The built-in `sleep` action would need Kubernetes 1.30.
           lifecycle:
             preStop: { exec: { command: [sleep, '10'] } }
+          {{- end }}
           # A coordinator listens once its database answers and is migrated. A restart would speed up neither.
           startupProbe:
             httpGet: { path: /healthz, port: http }
@@ -137,18 +163,25 @@ spec:
             httpGet: { path: '/readyz?scope=api', port: http }
             periodSeconds: 5
             timeoutSeconds: 4
+          {{- /* A standalone pod restarts its own processes, and its PostgreSQL must not be killed for a slow coordinator. */}}
+          {{- if not $isStandalone }}
           livenessProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 10
             timeoutSeconds: 4
             failureThreshold: 6
+          {{- end }}
           resources:
             {{- toYaml .resources | nindent 12 }}
           securityContext:
             {{- include "trustmonitor.containerSecurity" . | nindent 12 }}
           volumeMounts:
+            {{- if $isStandalone }}
+            - { name: data, mountPath: /var/lib/trustmonitor }
+            {{- else }}
             - { name: keys, mountPath: /run/trustmonitor/keys, readOnly: true }
             - { name: database, mountPath: /run/trustmonitor/database, readOnly: true }
+            {{- end }}
             - { name: tmp, mountPath: /tmp }
             - { name: cache, mountPath: /var/tmp }
             {{- if $hasCa }}
@@ -167,6 +200,7 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
+        {{- if not $isStandalone }}
         # Key files may be group-readable if root owns them (docs/keys.md).
         - name: keys
           secret: { secretName: {{ .keysSecret }}, defaultMode: 0440 }
@@ -175,8 +209,9 @@ spec:
             secretName: {{ .database.secret }}
             defaultMode: 0440
             items: [{ key: {{ .database.key | quote }}, path: url }]
+        {{- end }}
         - name: tmp
-          emptyDir: { medium: Memory, sizeLimit: 64Mi }
+          emptyDir: {{ if $isStandalone }}{}{{ else }}{ medium: Memory, sizeLimit: 64Mi }{{ end }}
         # The downloads that it hands out, with Node.js for four platforms.
         - name: cache
           emptyDir: { sizeLimit: 1Gi }

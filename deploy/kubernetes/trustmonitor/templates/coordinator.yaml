@@ -19,6 +19,7 @@ spec:
   selector:
     {{- include "trustmonitor.selector" $ | nindent 4 }}
     app.kubernetes.io/component: coordinator
+{{- if not (include "trustmonitor.isStandalone" $) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -36,6 +37,7 @@ spec:
     matchLabels:
       {{- include "trustmonitor.selector" $ | nindent 6 }}
       app.kubernetes.io/component: coordinator
+{{- end }}
 {{- if .gate.stages }}
 ---
 apiVersion: v1

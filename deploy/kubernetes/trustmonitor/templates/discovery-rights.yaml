@@ -22,10 +22,14 @@ metadata:
 rules:
   - { apiGroups: [''], resources: [services], verbs: [list, watch] }
   - { apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [list, watch] }
-  - { apiGroups: [gateway.networking.k8s.io], resources: [gateways, httproutes], verbs: [list, watch] }
+  - { apiGroups: [gateway.networking.k8s.io], resources: [gateways, httproutes, grpcroutes], verbs: [list, watch] }
   - { apiGroups: [traefik.io], resources: [ingressroutes], verbs: [list, watch] }
   - { apiGroups: [discovery.trustmonitor], resources: [monitors], verbs: [list, watch] }
   - { apiGroups: [discovery.trustmonitor], resources: [monitors/status], verbs: [patch] }
+  - apiGroups: ['']
+    resources: [secrets]
+    resourceNames: {{ $.Values.discovery.secrets | default (list "trustmonitor-credentials") | toJson }}
+    verbs: [get]
   - { apiGroups: [''], resources: [events], verbs: [create] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1

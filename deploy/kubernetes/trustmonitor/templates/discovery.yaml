@@ -51,6 +51,9 @@ spec:
             {{- if $of.all }}
             - --all
             {{- end }}
+            {{- range $of.secrets }}
+            - --secret={{ . }}
+            {{- end }}
             {{- range $of.namespaces }}
             - --namespace={{ . }}
             {{- end }}

@@ -34,6 +34,10 @@ spec:
         {{- end }}
       {{- end }}
   egress:
+    {{- if include "trustmonitor.isStandalone" $ }}
+    # Its agent checks any address and port, also in the cluster, as far as its own guard allows.
+    - {}
+    {{- else }}
     {{- include "trustmonitor.dns" $ | nindent 4 }}
     - ports: [{ port: {{ .nats.port }}, protocol: TCP }]
       {{- with .nats.to }}
@@ -50,6 +54,7 @@ spec:
         {{- range . }}
         - { port: {{ . }}, protocol: TCP }
         {{- end }}
+    {{- end }}
     {{- end }}
 {{- end }}
 {{- range $region := $agents.regions }}

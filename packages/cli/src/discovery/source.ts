@@ -10,6 +10,8 @@ export interface Route {
   readonly path: string;
   /** Names the monitor in place of the address, if that may change. */
   readonly name?: string;
+  /** It serves gRPC, so its monitor calls the health service unless it has another type. */
+  readonly isGrpc?: boolean;
 }
 
 /** A container, or an object of a cluster. */
@@ -28,6 +30,8 @@ export interface Deployed {
   readonly skipped: readonly string[];
   /** The whole monitor, for a `Monitor` resource. */
   readonly spec?: Readonly<Record<string, unknown>>;
+  /** Why its `spec` is not complete, such as a Secret that is missing. */
+  readonly faults?: readonly string[];
   /** Without our labels, a stopped object keeps its monitors and gets no new ones. */
   readonly isStopped?: boolean;
   /** It stands for objects that cannot be read, and `skipped` says why. */

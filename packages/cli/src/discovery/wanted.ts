@@ -59,6 +59,8 @@ export function findMonitors(objects: readonly Deployed[], choice: Choice): Find
   for (const object of objects.toSorted((a, b) => (originOf(a) < originOf(b) ? -1 : 1))) {
     if (object.isUnread) found.notes.push(...object.skipped.map((text) => ({ object, text })));
     else if (object.spec === undefined) addLabelled(object, choice, found);
+    else if (object.faults?.length)
+      found.problems.push(...object.faults.map((text) => ({ object, text })));
     else {
       const fields = { ...namesFrom(object.name, object.spec), ...object.spec };
       add({ object, prefix: 'spec.', isAsked: true }, fields, found);
@@ -77,7 +79,12 @@ function addLabelled(object: Deployed, { prefix, all, stored }: Choice, found: F
   if (isLeftOut(object, prefix)) return;
   found.problems.push(...misspelledIn(object, prefix).map((text) => ({ object, text })));
   if (!(isAsked || all)) return;
-  const routes = object.routes.filter(({ host }) => isAsked || isPublic(host));
+  // Many gRPC servers lack the health service, so `--all` would report them as down.
+  const routes = object.routes.filter(({ host, isGrpc }) => isAsked || (isPublic(host) && !isGrpc));
+  if (!isAsked && object.routes.some(({ isGrpc }) => isGrpc)) {
+    const text = `is not checked; set ${prefix}discover if it serves the gRPC health service`;
+    found.notes.push({ object, text });
+  }
   for (const set of readLabels(labels, prefix)) {
     found.problems.push(...set.problems.map((text) => ({ object, text })));
     if (set.problems.length > 0) continue;
@@ -91,7 +98,7 @@ function addLabelled(object: Deployed, { prefix, all, stored }: Choice, found: F
     if (isAsked && routes.length === 0) {
       found.problems.push({ object, text: `has no route to check; set ${set.prefix}url` });
     }
-    for (const fields of onRoutes(routes, set)) {
+    for (const fields of onRoutes(routes, withGrpc(set, routes))) {
       const isLeftOver = object.isStopped === true && !isAsked && !stored.has(String(fields.id));
       if (!isLeftOver) add(about, fields, found);
     }
@@ -118,6 +125,11 @@ function idFrom(name: string): string {
   return `${slug.slice(0, 54)}-${hash('sha256', name).slice(0, 8)}`;
 }
 
+/** An object's routes are all gRPC, or none is. */
+function withGrpc(set: LabelSet, [first]: readonly Route[]): LabelSet {
+  return first?.isGrpc ? { ...set, fields: { type: 'grpc', ...set.fields } } : set;
+}
+
 /** One monitor for each route. Its id ignores `path`, so that setting one keeps the history. */
 function onRoutes(routes: readonly Route[], { name: setName, fields, route }: LabelSet): Fields[] {
   const takesUrl = kindOf(fields)?.target?.field === 'url';
@@ -129,12 +141,15 @@ function onRoutes(routes: readonly Route[], { name: setName, fields, route }: La
     const { id, name, port, ...others } = fields as Fields & { port?: number };
     const apart = (given: unknown) =>
       chosen.length > 1 && typeof given === 'string' ? `${given} ${address}` : null;
+    const isPlainGrpc =
+      one.isGrpc && fields['type'] === 'grpc' && (route.scheme ?? one.scheme) === 'http';
     const [ownId, ownName] = [apart(id), apart(name)];
     return {
       id: ownId === null ? (id ?? names.id) : idFrom(ownId),
       name: ownName ?? name ?? names.name,
       ...targetOf(one, route, port, others),
       ...others,
+      ...(isPlainGrpc && { grpc: { tls: false, ...(others['grpc'] as object | undefined) } }),
     };
   });
 }

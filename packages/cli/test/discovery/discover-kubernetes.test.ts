@@ -183,3 +183,23 @@ test('of two objects for one address, the one with HTTPS is checked', () => {
   expect(wanted.map(({ input }) => input.url)).toEqual(['https://a.example.com/']);
   expect(notes.map(({ object }) => object.name)).toEqual(['http']);
 });
+
+test.each<[Written, string[]]>([
+  [
+    { spec: route({}, 'api.example.com'), annotations: { 'trustmonitor/discover': 'true' } },
+    ['grpc api.example.com:443'],
+  ],
+  [{ spec: route({}, 'api.example.com') }, [expect.stringContaining('set trustmonitor/discover')]],
+  [
+    {
+      spec: {
+        ...route({}, 'api.example.com'),
+        rules: [{ matches: [{ method: { service: 'shop.Cart' } }] }],
+      },
+      annotations: { 'trustmonitor/discover': 'true' },
+    },
+    [expect.stringContaining('has no route to check'), expect.stringContaining('no rule matches')],
+  ],
+])('a GRPCRoute gets a health check, or a reason: %j', (written, targets) => {
+  expect(targetsOf('GRPCRoute', written)).toEqual(targets);
+});

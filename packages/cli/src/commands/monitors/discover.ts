@@ -45,8 +45,9 @@ export function command(context: Context): Command {
       await discover((watcher) => openDocker(environment, watcher), options, context);
     });
   const kubernetes = sourceCommand('kubernetes')
-    .description('follow the Ingresses, HTTPRoutes, Services and Monitors of a cluster')
+    .description('follow the Ingresses, routes, Services and Monitors of a cluster')
     .option('--namespace <name>', 'only this namespace; may be repeated', namespaces)
+    .option('--secret <name...>', 'Secrets that Monitors may refer to (trustmonitor-credentials)')
     .option('--context <name>', 'context of the kubeconfig (the current one)')
     .addHelpText('after', KUBERNETES_HELP)
     .action(async (options: DiscoverOptions & ClusterOptions) => {

@@ -8,33 +8,43 @@ import { Collection } from './collection.ts';
 import { GATEWAY, KINDS, nameOf, pathOf, PREFIX, type Kind, type KubeObject } from './kinds.ts';
 import { clusterEndpoint } from './kubeconfig.ts';
 import { Reporter } from './report.ts';
+import { DEFAULT_SECRET, SecretReader } from './secrets.ts';
 
 export interface ClusterOptions {
   readonly context?: string;
   /** All, if absent. */
   readonly namespace?: readonly string[];
+  /** The names of the Secrets that Monitor objects may refer to. */
+  readonly secret?: readonly string[];
 }
 
 export async function openKubernetes(
   env: Environment,
-  { context, namespace = [] }: ClusterOptions,
+  { context, namespace = [], secret = [DEFAULT_SECRET] }: ClusterOptions,
   watcher?: Watcher,
 ): Promise<Source> {
   const cluster = await clusterEndpoint(env, context, watcher?.signal);
-  return new Kubernetes(cluster, [...new Set(namespace)].toSorted(), watcher);
+  return new Kubernetes(cluster, [...new Set(namespace)].toSorted(), secret, watcher);
 }
 
 class Kubernetes implements Source {
   readonly prefix = PREFIX;
   readonly #cluster: Endpoint;
   readonly #namespaces: readonly string[];
+  readonly #secrets: readonly string[];
   readonly #collections: readonly (readonly [Kind, Collection])[];
   readonly #reporter: Reporter;
   readonly #origins = new WeakMap<Deployed, { kind: Kind; object: KubeObject }>();
 
-  constructor(cluster: Endpoint, namespaces: readonly string[], watcher: Watcher | undefined) {
+  constructor(
+    cluster: Endpoint,
+    namespaces: readonly string[],
+    secrets: readonly string[],
+    watcher: Watcher | undefined,
+  ) {
     this.#cluster = cluster;
     this.#namespaces = namespaces;
+    this.#secrets = secrets;
     this.#reporter = new Reporter(cluster);
     const scopes = namespaces.length === 0 ? [null] : namespaces;
     this.#collections = KINDS.flatMap((kind) =>
@@ -80,26 +90,33 @@ class Kubernetes implements Source {
     const all = lists.flatMap(({ kind, objects }) =>
       (objects ?? []).map((object) => ({ kind, object })),
     );
+    const objects = await this.#describe(all);
+    return { objects: [...objects, ...[...forbidden].map(describeForbidden)], unserved };
+  }
+
+  async #describe(all: readonly { kind: Kind; object: KubeObject }[]): Promise<Deployed[]> {
     const gateways = new Map(
       all.filter(({ kind }) => kind === GATEWAY).map(({ object }) => [nameOf(object), object]),
     );
-    const objects = all.flatMap(({ kind, object }) => {
+    const secrets = new SecretReader(this.#cluster, this.#secrets);
+    const objects: Deployed[] = [];
+    for (const { kind, object } of all) {
       const described = kind.describe?.(object, gateways);
-      if (described === undefined) return [];
+      if (described === undefined) continue;
       const { namespace: group, annotations: labels = {} } = object.metadata;
-      const misplaced = Object.keys(object.metadata.labels ?? {});
       const deployed = {
         kind: kind.name,
         name: nameOf(object),
         group,
         labels,
-        misplaced,
+        misplaced: Object.keys(object.metadata.labels ?? {}),
         ...described,
+        ...(described.spec && (await secrets.resolve(described.spec, group))),
       };
       this.#origins.set(deployed, { kind, object });
-      return [deployed];
-    });
-    return { objects: [...objects, ...[...forbidden].map(describeForbidden)], unserved };
+      objects.push(deployed);
+    }
+    return objects;
   }
 
   report(outcomes: readonly Outcome[]): Promise<string[]> {

@@ -1,5 +1,5 @@
 /** The kinds of objects that are read, and the routes of each. */
-import { isHost, literalPath } from '../routes.ts';
+import { isHost, literalPath, USUAL_PORTS } from '../routes.ts';
 import type { Deployed, Route } from '../source.ts';
 import { readRule, soundsSecure } from '../traefik.ts';
 
@@ -55,6 +55,13 @@ export const KINDS: readonly Kind[] = [
     apiVersion: GATEWAY.apiVersion,
     plural: 'httproutes',
     describe: ofHttpRoute,
+  },
+  {
+    name: 'GRPCRoute',
+    apiVersion: GATEWAY.apiVersion,
+    plural: 'grpcroutes',
+    mayBeForbidden: true,
+    describe: describeGrpcRoute,
   },
   {
     name: 'IngressRoute',
@@ -153,7 +160,8 @@ interface Match {
   readonly queryParams?: readonly unknown[];
 }
 
-interface HttpRouteSpec {
+/** What the routes of the Gateway API share. */
+interface RouteSpec<OwnMatch = unknown> {
   readonly parentRefs?: readonly {
     readonly kind?: string;
     readonly namespace?: string;
@@ -162,23 +170,50 @@ interface HttpRouteSpec {
     readonly port?: number;
   }[];
   readonly hostnames?: readonly string[];
-  readonly rules?: readonly { readonly matches?: readonly Match[] }[];
+  readonly rules?: readonly { readonly matches?: readonly OwnMatch[] }[];
 }
 
 /** Traefik's chart gives listeners the ports of its pod, and publishes them as 80 and 443. */
 const POD_PORTS: Readonly<Record<string, number>> = { HTTP: 8000, HTTPS: 8443 };
 
-function ofHttpRoute(route: KubeObject<HttpRouteSpec>, gateways: Gateways): Described {
-  const { hostnames = [], rules = [{}] } = route.spec ?? {};
-  const places = listenersOf(route, gateways).flatMap(({ protocol, port, hostname = '*' }) =>
-    hostsOn(hostname, hostnames).map((host): Origin => {
+function listOrigins(route: KubeObject<RouteSpec>, gateways: Gateways): Origin[] {
+  return listenersOf(route, gateways).flatMap(({ protocol, port, hostname = '*' }) =>
+    hostsOn(hostname, route.spec?.hostnames ?? []).map((host): Origin => {
       const scheme = protocol === 'HTTP' ? 'http' : 'https';
       return { scheme, host, port: port === POD_PORTS[protocol] ? undefined : port };
     }),
   );
-  const matches = rules.flatMap(({ matches: own = [] }): readonly Match[] =>
-    own.length > 0 ? own : [{}],
+}
+
+/** A rule without matches takes every request. */
+const listMatches = <OwnMatch>({ spec }: KubeObject<RouteSpec<OwnMatch>>): Partial<OwnMatch>[] =>
+  (spec?.rules ?? [{}]).flatMap(({ matches = [] }): readonly Partial<OwnMatch>[] =>
+    matches.length > 0 ? matches : [{}],
   );
+
+interface GrpcMatch {
+  readonly method?: { readonly service?: string; readonly method?: string };
+  readonly headers?: readonly unknown[];
+}
+
+const HEALTH = 'grpc.health.v1.Health';
+
+function describeGrpcRoute(route: KubeObject<RouteSpec<GrpcMatch>>, gateways: Gateways): Described {
+  const passesHealth = listMatches(route).some(
+    ({ method: { service = HEALTH, method = 'Check' } = {}, headers = [] }) =>
+      service === HEALTH && method === 'Check' && headers.length === 0,
+  );
+  if (!passesHealth) return { routes: [], skipped: [`is not checked: no rule matches ${HEALTH}`] };
+  const places = listOrigins(route, gateways).map((place) => ({
+    ...place,
+    port: place.port ?? USUAL_PORTS[place.scheme] ?? undefined,
+    isGrpc: true,
+  }));
+  return combine(route, places, ['/']);
+}
+
+function ofHttpRoute(route: KubeObject<RouteSpec<Match>>, gateways: Gateways): Described {
+  const [places, matches] = [listOrigins(route, gateways), listMatches(route)];
   const plain = matches.filter(
     ({ method = 'GET', headers = [], queryParams = [] }) =>
       method === 'GET' && headers.length + queryParams.length === 0,
@@ -194,10 +229,7 @@ function ofHttpRoute(route: KubeObject<HttpRouteSpec>, gateways: Gateways): Desc
   return found;
 }
 
-function listenersOf(
-  { metadata, spec }: KubeObject<HttpRouteSpec>,
-  gateways: Gateways,
-): Listener[] {
+function listenersOf({ metadata, spec }: KubeObject<RouteSpec>, gateways: Gateways): Listener[] {
   return (spec?.parentRefs ?? []).flatMap((parent) => {
     const { kind = 'Gateway', namespace = metadata.namespace, name, sectionName, port } = parent;
     // A Service as parent is a route inside a mesh.
