@@ -473,6 +473,53 @@ begin
   return new;
 end $function$;
 
+CREATE OR REPLACE FUNCTION public.publish_queued_events()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+AS $function$
+declare
+  published jsonb;
+begin
+  if not exists (select from queued_event where id = new.id) then return null; end if;
+  -- No other transaction's rows are visible, because each deletes its own before it commits.
+  with queued as (delete from queued_event where id >= new.id returning id, events)
+  select jsonb_agg(event || jsonb_strip_nulls(jsonb_build_object(
+           'at', to_char(coalesce((event ->> 'at')::timestamptz, statement_timestamp()) at time zone 'UTC',
+                         'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'),
+           -- A warning is stored before the monitors that see it.
+           'monitor', (select monitor from warning_monitor where warning = (event ->> 'warning')::uuid
+                        order by is_seen desc, monitor limit 1))) order by id, place)
+    into published
+    from queued, jsonb_array_elements(events) with ordinality as listed (event, place);
+  perform insert_events(published, '{}');
+  return null;
+end $function$;
+
+CREATE OR REPLACE FUNCTION public.queue_audit_events()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+begin
+  insert into queued_event (events)
+  select jsonb_agg(
+           case when kind = 'deployment'
+                then jsonb_build_object('type', action, 'deployment', detail -> 'id', 'service', subject,
+                                        'version', detail -> 'version', 'outcome', detail -> 'outcome')
+                else jsonb_strip_nulls(jsonb_build_object(
+                       'type', case when verb in ('deleted', 'removed') then 'resource.deleted' else 'resource.written' end,
+                       'kind', kind, 'resource', subject, 'monitor', case when kind = 'monitor' then subject end))
+           end order by id)
+    from added, split_part(action, '.', 1) as kind, split_part(action, '.', 2) as verb
+   where action in ('deployment.added', 'deployment.finished')
+      or kind in ('monitor', 'channel', 'routing', 'rotation', 'source', 'slo', 'sla', 'maintenance', 'silence',
+                  'status_page', 'team', 'client')
+         and verb in ('created', 'written', 'updated', 'changed', 'extended', 'ended', 'deleted', 'removed')
+  having count(*) > 0;
+  return null;
+end $function$;
+
 CREATE OR REPLACE FUNCTION public.queue_late_rounds()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -480,6 +527,43 @@ AS $function$
 begin
   insert into late_round (monitor, round)
   select distinct monitor, round from added where final and substr(round::text, 15, 9) = '7fff-bfff';
+  return null;
+end $function$;
+
+CREATE OR REPLACE FUNCTION public.queue_warning_events()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+declare
+  steps jsonb;
+begin
+  if tg_op = 'INSERT' then
+    select jsonb_agg(jsonb_build_object('type', 'warning.' || step, 'warning', id, 'kind', kind, 'severity', severity,
+                                        'at', case step when 'opened' then opened_at else resolved_at end)
+                     order by id, step)
+      into steps
+      from added, unnest(array['opened', 'resolved']) as step
+     where step = 'opened' or resolved_at is not null;
+  else
+    -- A window needs no join, which would be quadratic if the plan of a small statement met a storm.
+    select jsonb_agg(jsonb_build_object('type', 'warning.' || step, 'warning', id, 'kind', kind, 'severity', severity,
+                                        'at', resolved_at)
+                     order by id)
+      into steps
+      from (select id, kind, severity, resolved_at, is_new,
+                   case when resolved_at is not null then case when lag(resolved_at) over same is null then 'resolved' end
+                        when lag(resolved_at) over same is not null then 'opened'
+                        when is_acknowledged and not lag(is_acknowledged) over same then 'acknowledged'
+                        when (severity, stage) <> (lag(severity) over same, lag(stage) over same) then 'updated'
+                   end as step
+              from (select id, kind, severity, stage, resolved_at, acknowledged is not null as is_acknowledged, false as is_new
+                      from former
+                    union all
+                    select id, kind, severity, stage, resolved_at, acknowledged is not null, true from added) as versions
+            window same as (partition by id order by is_new)) as changes
+     where is_new and step is not null;
+  end if;
+  if steps is not null then insert into queued_event (events) values (steps); end if;
   return null;
 end $function$;
 
@@ -866,6 +950,7 @@ CREATE TRIGGER audit_append_only BEFORE DELETE OR UPDATE ON audit FOR EACH ROW E
 CREATE TRIGGER audit_no_truncate BEFORE TRUNCATE ON audit FOR EACH STATEMENT EXECUTE FUNCTION refuse_change();
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON audit FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON audit FOR EACH STATEMENT EXECUTE FUNCTION count_change();
+CREATE TRIGGER queue_events AFTER INSERT ON audit REFERENCING NEW TABLE AS added FOR EACH STATEMENT EXECUTE FUNCTION queue_audit_events();
 
 CREATE TABLE backup (
   only_row boolean NOT NULL DEFAULT true,
@@ -2051,6 +2136,13 @@ CREATE TABLE quarantine (
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON quarantine FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON quarantine FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
+CREATE TABLE queued_event (
+  id bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
+  events jsonb NOT NULL,
+  CONSTRAINT queued_event_pkey PRIMARY KEY (id)
+);
+CREATE CONSTRAINT TRIGGER publish_events AFTER INSERT ON queued_event DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION publish_queued_events();
+
 CREATE TABLE record (
   digest bytea NOT NULL,
   incident uuid,
@@ -2947,6 +3039,8 @@ CREATE INDEX warning_by_end ON warning USING btree (resolved_at);
 CREATE INDEX warning_of_source ON warning USING btree ((inbound ->> 'source'::text)) WHERE resolved_at IS NULL AND inbound IS NOT NULL;
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON warning FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON warning FOR EACH STATEMENT EXECUTE FUNCTION count_change();
+CREATE TRIGGER queue_changed_events AFTER UPDATE ON warning REFERENCING OLD TABLE AS former NEW TABLE AS added FOR EACH STATEMENT EXECUTE FUNCTION queue_warning_events();
+CREATE TRIGGER queue_opened_events AFTER INSERT ON warning REFERENCING NEW TABLE AS added FOR EACH STATEMENT EXECUTE FUNCTION queue_warning_events();
 CREATE UNIQUE INDEX warning_open ON warning USING btree (kind, subject, teams) WHERE resolved_at IS NULL;
 
 CREATE TABLE warning_memory (

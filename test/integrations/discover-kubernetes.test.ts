@@ -140,7 +140,7 @@ test.skipIf(isSkipped)(
         kind: 'Secret',
         metadata: { name },
         stringData: { token },
-      } as Manifest);
+      });
     await putSecret('trustmonitor-credentials', 'first-value');
     await putSecret('database', 'not-for-monitors');
     const [foreign, keyless] = [

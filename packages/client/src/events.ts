@@ -22,10 +22,10 @@ export interface EventOptions {
   readonly retryMs?: number;
 }
 
-export interface Connection {
+export interface Connection<Fetch = typeof fetch> {
   readonly baseUrl: string;
   readonly headers: Readonly<Record<string, string>>;
-  readonly fetch: typeof fetch;
+  readonly fetch: Fetch;
 }
 
 /** The token lacks access to events, or has lost it. */

@@ -1,11 +1,14 @@
 /** The typed API client. `openapi.ts` is generated from the OpenAPI document. */
 import createFetchClient, { type Client as FetchClient } from 'openapi-fetch';
 import { streamEvents, type EventOptions, type StreamedEvent } from './events.ts';
+import { listEntries } from './list.ts';
 import type { components, paths } from './openapi.ts';
 import { FETCH_RETRIES, followRetryAfter } from './retry-after.ts';
+import type { Address, Entry, ListPath, QueryOf } from './routes.ts';
 
 export { StreamRefused, type EventOptions, type LiveEvent, type StreamedEvent } from './events.ts';
-export type { components, operations, paths } from './openapi.ts';
+export { ListRefused } from './list.ts';
+export type { components, operations, paths, webhooks } from './openapi.ts';
 export { FETCH_RETRIES, followRetryAfter } from './retry-after.ts';
 export { route } from './routes.ts';
 export type {
@@ -38,6 +41,11 @@ export interface Client extends FetchClient<paths> {
    * missed events. Throws `StreamRefused` if the token lacks or loses access.
    */
   readonly events: (options?: EventOptions) => AsyncGenerator<StreamedEvent>;
+  /** Every entry of a list. It reads the next page when that is needed, and throws `ListRefused`. */
+  readonly list: <P extends ListPath>(
+    address: Address<P>,
+    query?: QueryOf<P>,
+  ) => AsyncGenerator<Entry<P>>;
 }
 
 /**
@@ -50,5 +58,15 @@ export function createClient({ url, token, fetch = globalThis.fetch }: ClientOpt
   const send = (request: Request): Promise<Response> =>
     followRetryAfter(() => fetch(request.clone()), { ...FETCH_RETRIES, signal: request.signal });
   const client = createFetchClient<paths>({ baseUrl, headers, fetch: send });
-  return { ...client, events: (options) => streamEvents({ baseUrl, headers, fetch }, options) };
+  return {
+    ...client,
+    events: (options) => streamEvents({ baseUrl, headers, fetch }, options),
+    list: (address, query) => listEntries({ baseUrl, headers, fetch: send }, address, query),
+  };
+}
+
+/** The notifications in the body of a webhook's request: one, or those of a group. */
+export function readWebhook(body: string): Schemas['WebhookNotification'][] {
+  const message = JSON.parse(body) as Schemas['WebhookMessage'];
+  return message.type === 'alerts.grouped' ? message.alerts : [message];
 }

@@ -53,6 +53,8 @@ export type QueryOf<P extends Path> = paths[P] extends { get: infer Get }
   ? SentQuery<QueryIn<Get>>
   : SentQuery<QueryIn<paths[P][Method]>>;
 
+type QueryValue = string | number | boolean | string[] | undefined;
+
 declare const PATH: unique symbol;
 
 /** An address that `route` has made. */
@@ -69,17 +71,20 @@ export function route<P extends Path>(
   path: P,
   parameters: Readonly<Record<NamesIn<P>, string | number>> & QueryOf<P>,
 ): Route<P> {
-  const given = new Map(
-    Object.entries(parameters as Record<string, string | number | boolean | string[] | undefined>),
-  );
+  const given = new Map(Object.entries(parameters as Record<string, QueryValue>));
   const filled = path.replace(/\{(\w+)\}/g, (_whole, name: string) => {
     const value = String(given.get(name));
     given.delete(name);
     return encodeURIComponent(value);
   });
   const query = new URLSearchParams();
+  appendQuery(query, given);
+  return (query.size === 0 ? filled : `${filled}?${query.toString()}`) as Route<P>;
+}
+
+/** A list repeats its name, and undefined is left out. */
+export function appendQuery(query: URLSearchParams, given: Iterable<[string, QueryValue]>): void {
   for (const [name, value] of given) {
     for (const one of [value ?? []].flat()) query.append(name, String(one));
   }
-  return (query.size === 0 ? filled : `${filled}?${query.toString()}`) as Route<P>;
 }

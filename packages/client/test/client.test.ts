@@ -3,8 +3,15 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeEach, expect, test } from 'vitest';
+import { GROUP, TEST } from '../../coordinator/test/support/messages.ts';
 import { testNetwork } from '../../coordinator/test/support/network.ts';
-import { createClient, route, StreamRefused, type StreamedEvent } from '../src/index.ts';
+import {
+  createClient,
+  readWebhook,
+  route,
+  StreamRefused,
+  type StreamedEvent,
+} from '../src/index.ts';
 
 const GENERATOR = join(import.meta.dirname, '../../../scripts/build/api-types.ts');
 
@@ -60,6 +67,10 @@ test('creates a monitor, waits for a verdict, acknowledges, and resumes events',
   const path = { id: opened.incident };
   const acked = await client.POST('/v1/incidents/{id}/ack', { params: { path }, body: {} });
   expect(acked.data?.actor).toBe('admin');
+  expect(await next('incident.updated', opened.id)).toMatchObject({
+    change: 'acknowledged',
+    by: 'admin',
+  });
 
   network.voteAll('shop', 'up');
   await next('incident.resolved', opened.id);
@@ -72,4 +83,28 @@ test('reports errors and refused streams', async () => {
   expect(error?.code).toBe('not_found');
   const stranger = createClient({ url, token: 'tm_wrong' });
   await expect(stranger.events().next()).rejects.toThrow(StreamRefused);
+});
+
+test('reads all pages of a list', async () => {
+  const agents = await Array.fromAsync(client.list('/v1/agents', { limit: 1 }));
+  expect(agents.map(({ id }) => id).toSorted()).toEqual(['ap-1', 'eu-1', 'us-1']);
+  const missing = client.list(route('/v1/monitors/{id}/rounds', { id: 'none' }));
+  await expect(missing.next()).rejects.toMatchObject({ problem: { code: 'not_found' } });
+});
+
+test('unwraps the groups of a webhook', () => {
+  expect([GROUP, TEST].map((one) => readWebhook(JSON.stringify(one)))).toEqual([
+    GROUP.alerts,
+    [TEST],
+  ]);
+});
+
+test('the document marks its core, and has the webhooks', async () => {
+  type Operations = Record<string, Record<string, { 'x-audience': string }>>;
+  const { paths, webhooks } = await network.api.get<Record<string, Operations>>('/openapi.json');
+  const marked = ['/v1/monitors/{id}', '/v1/dora', '/v1/demo'].map(
+    (path) => paths![path]!['get']!['x-audience'],
+  );
+  expect(marked).toEqual(['core', 'extended', 'internal']);
+  expect(Object.keys(webhooks!)).toEqual(['notification', 'subscription']);
 });

@@ -40,9 +40,15 @@ function show(path, method, operation) {
   head.firstChild.className = 'method';
   const scope = operation['x-required-scope'];
   const details = element('details', undefined, head);
-  details.append(
-    element('p', scope === undefined ? 'Needs no token.' : `Needs a token with ${scope}.`),
-  );
+  const audience = operation['x-audience'];
+  if (audience !== 'core') head.append(' ', element('small', audience));
+  if (operation.deprecated) head.append(' ', element('small', 'deprecated'));
+  details.dataset.audience = audience;
+  // A webhook has a name in place of a path.
+  if (path.startsWith('/'))
+    details.append(
+      element('p', scope === undefined ? 'Needs no token.' : `Needs a token with ${scope}.`),
+    );
   if (operation.description) details.append(element('p', operation.description));
   details.append(...parameters(operation.parameters ?? []));
   details.append(...example('Request', operation.requestBody?.content));
@@ -54,24 +60,35 @@ function show(path, method, operation) {
 }
 
 const byTag = new Map();
-for (const [path, methods] of Object.entries(document_.paths)) {
+for (const [path, methods] of Object.entries({ ...document_.paths, ...document_.webhooks })) {
   for (const [method, operation] of Object.entries(methods)) {
     const tag = operation.tags?.[0] ?? 'other';
     byTag.set(tag, [...(byTag.get(tag) ?? []), show(path, method, operation)]);
   }
 }
 document.querySelector('#intro').textContent = document_.info.description;
-for (const [tag, operations] of byTag) {
+const sections = [...byTag].map(([tag, operations]) => {
   const id = `tag-${tag.replaceAll(' ', '-')}`;
   const link = element('a', tag);
   link.href = `#${id}`;
-  document.querySelector('#tags').append(link);
+  document.querySelector('#tags').append(link, ' ');
   const title = element('h2', tag);
   title.id = id;
   document.querySelector('#operations').append(title, ...operations);
-}
-document.querySelector('#find').addEventListener('input', ({ target }) => {
-  for (const details of document.querySelectorAll('details')) {
-    details.hidden = !details.dataset.words.includes(target.value.toLowerCase());
-  }
+  return { link, title, operations };
 });
+
+const [find, all] = [document.querySelector('#find'), document.querySelector('#all')];
+
+/** A search looks beyond the core. */
+function filter() {
+  const words = find.value.toLowerCase();
+  const isShown = ({ dataset }) =>
+    words === '' ? all.checked || dataset.audience === 'core' : dataset.words.includes(words);
+  for (const { link, title, operations } of sections) {
+    for (const details of operations) details.hidden = !isShown(details);
+    link.hidden = title.hidden = !operations.some(isShown);
+  }
+}
+for (const input of [find, all]) input.addEventListener('input', filter);
+filter();

@@ -6,7 +6,15 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net/http"
 	"strings"
+	"time"
+)
+
+const (
+	reconnectAfter = 2 * time.Second
+	// The server sends a comment every 15 seconds, so a longer silence means a dead connection.
+	maxSilence = time.Minute
 )
 
 var (
@@ -16,29 +24,78 @@ var (
 	ErrStreamReset = errors.New("missed events are no longer kept")
 )
 
-// Events is an open stream. To resume it, pass LastEventID to the next call.
+// Events is a stream that reconnects and replays what it missed. To resume it in another process, pass on LastEventID.
 type Events[T any] struct {
-	io.Closer
 	LastEventID string
+	ctx         context.Context
+	cancel      context.CancelFunc
+	client      *Client
+	request     request
+	body        io.Closer
 	lines       *bufio.Reader
 }
 
 func readEvents[T any](ctx context.Context, c *Client, r request) (*Events[T], error) {
-	response, err := c.send(ctx, r, "text/event-stream")
-	if err != nil {
+	e := &Events[T]{client: c, request: r}
+	e.ctx, e.cancel = context.WithCancel(ctx)
+	if err := e.connect(); err != nil {
+		e.cancel()
 		return nil, err
 	}
-	after := response.Header.Get("Last-Event-ID")
-	return &Events[T]{response.Body, after, bufio.NewReader(response.Body)}, nil
+	return e, nil
 }
 
-// Next waits for the next event. It returns io.EOF when the server closes the stream.
+// Close ends the stream, and a call of Next that waits.
+func (e *Events[T]) Close() error {
+	e.cancel()
+	return nil
+}
+
+func (e *Events[T]) connect() error {
+	response, err := e.client.send(e.ctx, e.request, "text/event-stream")
+	if err != nil {
+		return err
+	}
+	e.LastEventID = response.Header.Get("Last-Event-ID")
+	e.body, e.lines = response.Body, bufio.NewReader(response.Body)
+	return nil
+}
+
+// reconnect tries until it succeeds, the stream is closed, or the server refuses it permanently.
+func (e *Events[T]) reconnect() error {
+	e.body.Close()
+	e.request.header["last-event-id"] = e.LastEventID
+	for {
+		select {
+		case <-e.ctx.Done():
+			return e.ctx.Err()
+		case <-time.After(reconnectAfter):
+		}
+		err := e.connect()
+		var refused *APIError
+		if err == nil || errors.As(err, &refused) && refused.Status < 500 && refused.Status != http.StatusTooManyRequests {
+			return err
+		}
+	}
+}
+
+func (e *Events[T]) readLine() (string, error) {
+	body := e.body
+	defer time.AfterFunc(maxSilence, func() { body.Close() }).Stop()
+	return e.lines.ReadString('\n')
+}
+
+// Next waits for the next event.
 func (e *Events[T]) Next() (event T, err error) {
 	fields := map[string]string{}
 	for {
-		line, err := e.lines.ReadString('\n')
+		line, err := e.readLine()
 		if err != nil {
-			return event, err
+			if err = e.reconnect(); err != nil {
+				return event, err
+			}
+			fields = map[string]string{}
+			continue
 		}
 		if name, value, isField := strings.Cut(line, ":"); isField {
 			fields[name] = strings.TrimSpace(value)

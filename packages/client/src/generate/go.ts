@@ -28,6 +28,8 @@ const PLAIN_FIELDS = new Set(['MonitorInput.name', 'RegionInput.region']);
 export function goOf(model: Model): string {
   const types = new GoTypes(model);
   types.of(model.problem);
+  types.of(model.webhooks.subscription);
+  const notifications = writeNotifications(model.webhooks.notification, types);
   const methods = model.operations.map((operation) => methodOf(operation, types));
   return (
     [
@@ -35,9 +37,28 @@ export function goOf(model: Model): string {
       'package trustmonitor',
       'import "context"',
       ...types.declared.values(),
+      notifications,
       ...methods,
     ].join('\n\n') + '\n'
   );
+}
+
+/** One struct for each kind of notification, because a field such as `monitor` has another type in some. */
+function writeNotifications(notification: Type, types: GoTypes): string {
+  const cases = leavesOf(notification).flatMap((leaf) => {
+    const tag = leaf.kind === 'struct' && leaf.fields.find(({ name }) => name === 'type')?.type;
+    if (!tag || tag.kind !== 'string') return [];
+    const names = tag.values.map((value) => JSON.stringify(value)).join(', ');
+    return [`\tcase ${names}:`, `\t\treturn &${types.of(leaf)}{}`];
+  });
+  return [
+    'func newNotification(name string) any {',
+    '\tswitch name {',
+    ...cases,
+    '\t}',
+    '\treturn &map[string]any{}',
+    '}',
+  ].join('\n');
 }
 
 class GoTypes {
@@ -123,7 +144,7 @@ const exported = (name: string): string =>
   );
 
 function methodOf(operation: Operation, types: GoTypes): string {
-  const { summary, method, path, parameters, body, answer } = operation;
+  const { summary, method, path, parameters, body, answer, entry: listed } = operation;
   const name = exported(operation.name);
   const at = (place: Parameter['place']) => parameters.filter((one) => one.place === place);
   const fields = [...at('query'), ...at('header')];
@@ -152,10 +173,22 @@ function methodOf(operation: Operation, types: GoTypes): string {
     bytes: { result: '([]byte, error)', call: 'readBytes' },
     none: { result: 'error', call: 'readNothing' },
   }[answer.form];
-  return [
-    `// ${name}: ${summary}.`,
-    `func (c *Client) ${name}(${signature.join(', ')}) ${result} {`,
-    `\treturn ${call}(ctx, c, request{"${method}", "${path}", ${values.join(', ')}, ${body === null ? 'nil' : 'body'}})`,
-    '}',
-  ].join('\n');
+  const request = `request{"${method}", "${path}", ${values.join(', ')}, ${body === null ? 'nil' : 'body'}}`;
+  const define = (suffix: string, text: string, returned: string, value: string): string =>
+    [
+      `// ${name}${suffix}: ${text}.`,
+      `func (c *Client) ${name}${suffix}(${signature.join(', ')}) ${returned} {`,
+      `\treturn ${value}(ctx, c, ${request})`,
+      '}',
+    ].join('\n');
+  const one = define('', summary, result, call);
+  if (listed === null) return one;
+  const of = types.of(listed);
+  const all = define(
+    'All',
+    `the entries of all pages of ${name}`,
+    `*Pager[${of}]`,
+    `newPager[${of}]`,
+  );
+  return `${one}\n\n${all}`;
 }

@@ -69,6 +69,8 @@ export interface Operation {
   readonly answer:
     | { readonly form: 'json' | 'events'; readonly type: Type }
     | { readonly form: 'bytes' | 'none' };
+  /** The type of an entry, if the answer is one page of a list. */
+  readonly entry: Type | null;
 }
 
 export const pascalCase = (text: string): string =>
@@ -78,6 +80,8 @@ export class Model {
   readonly operations: readonly Operation[];
   /** The error type of every operation. */
   readonly problem: Type;
+  /** The bodies that webhooks receive. A group holds notifications. */
+  readonly webhooks: { readonly notification: Type; readonly subscription: Type };
   readonly #schemas: Document['components']['schemas'];
   readonly #shared = new Map<string, Type>();
   readonly #names: Set<string>;
@@ -86,6 +90,10 @@ export class Model {
     this.#schemas = components.schemas;
     this.#names = new Set(Object.keys(components.schemas));
     this.problem = this.#sharedType('Problem');
+    this.webhooks = {
+      notification: this.#sharedType('WebhookNotification'),
+      subscription: this.#sharedType('SubscriberMessage'),
+    };
     this.operations = Object.entries(paths).flatMap(([path, methods]) =>
       Object.entries(methods).map(([method, one]) => this.#operation(method, path, one)),
     );
@@ -103,6 +111,8 @@ export class Model {
     const { operationId, summary, parameters = [], requestBody } = described;
     const name = pascalCase(operationId);
     const body = jsonOf(requestBody);
+    const answer = this.#answer(described, `${name}Response`);
+    const hasCursor = parameters.some((one) => one.name === 'cursor');
     return {
       name,
       summary,
@@ -115,7 +125,8 @@ export class Model {
         type: this.#inner(one.schema, name + pascalCase(one.name)),
       })),
       body: body === undefined ? null : this.#inner(body, `${name}Body`),
-      answer: this.#answer(described, `${name}Response`),
+      answer,
+      entry: hasCursor && answer.form === 'json' ? findEntry(answer.type) : null,
     };
   }
 
@@ -188,3 +199,9 @@ export class Model {
 
 const jsonOf = (body: Body | undefined): Schema | undefined =>
   body?.content?.['application/json']?.schema;
+
+function findEntry(page: Type): Type | null {
+  const fields = page.kind === 'struct' ? page.fields : [];
+  const data = fields.find(({ name }) => name === 'data')?.type;
+  return data?.kind === 'list' && fields.some(({ name }) => name === 'nextCursor') ? data.of : null;
+}

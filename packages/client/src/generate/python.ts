@@ -7,16 +7,25 @@ const KEYWORDS = new Set('and as class for from global if import in is not or wi
 /** Declarations by name, each after those that it uses. */
 type Declared = Map<string, string>;
 
-export function pythonOf({ operations, problem }: Model): string {
+export function pythonOf({ operations, problem, webhooks }: Model): string {
   const declared: Declared = new Map();
   typeOf(problem, declared);
+  typeOf(webhooks.subscription, declared);
+  const notification = typeOf(webhooks.notification, declared);
   const methods = operations.map((operation) => methodOf(operation, declared));
   return (
     [
       '"""Client of the TrustMonitor API. Generated from /openapi.json: do not edit."""',
+      'import json\nfrom collections.abc import Iterator',
       'from typing import Any, Literal, NotRequired, TypedDict, Union',
       'from .transport import ApiError as ApiError, Events as Events, StreamEnded as StreamEnded, Transport',
       ...declared.values(),
+      [
+        `def read_webhook(body: str | bytes) -> list[${notification}]:`,
+        '    "The notifications in the body of a webhook\'s request: one, or those of a group."',
+        '    message = json.loads(body)',
+        '    return message["alerts"] if message["type"] == "alerts.grouped" else [message]',
+      ].join('\n'),
       'class Client(Transport):',
       ...methods,
     ].join('\n\n') + '\n'
@@ -52,7 +61,7 @@ function typeOf(type: Type, declared: Declared): string {
 }
 
 function methodOf(operation: Operation, declared: Declared): string {
-  const { name, summary, method, path, parameters, body, answer } = operation;
+  const { name, summary, method, path, parameters, body, answer, entry } = operation;
   const at = (place: Parameter['place']) => parameters.filter((one) => one.place === place);
   const argument = (one: Parameter): string =>
     `${snakeCase(one.name)}: ${typeOf(one.type, declared)}${one.isRequired ? '' : ' | None = None'}`;
@@ -73,13 +82,26 @@ function methodOf(operation: Operation, declared: Declared): string {
   const result = { json: type, events: `Events[${type}]`, bytes: 'bytes', none: 'None' }[
     answer.form
   ];
+  const request = `self._request("${method}", "${path}", ${values.join(', ')}${body === null ? '' : ', body'})`;
+  const define = (suffix: string, returned: string, text: string): string =>
+    `    def ${snakeCase(name)}${suffix}(${signature.join(', ')}) -> ${returned}:\n        ${JSON.stringify(text)}`;
   return [
-    `    def ${snakeCase(name)}(${signature.join(', ')}) -> ${result}:`,
-    `        ${JSON.stringify(summary)}`,
-    `        request = self._request("${method}", "${path}", ${values.join(', ')}${body === null ? '' : ', body'})`,
+    define('', result, summary),
+    `        request = ${request}`,
     answer.form === 'none'
       ? '        self._bytes(request)'
       : `        return self._${answer.form}(request)`,
+    ...(entry === null
+      ? []
+      : [
+          '',
+          define(
+            '_all',
+            `Iterator[${typeOf(entry, declared)}]`,
+            `${summary}: the entries of all pages`,
+          ),
+          `        return self._pages(lambda cursor: ${request}, cursor)`,
+        ]),
   ].join('\n');
 }
 

@@ -1,6 +1,6 @@
 /** The kinds of message, and the one shape in which channels get them. To add a kind, see `kind.ts`. */
 import { cut, type Story } from '@trustmonitor/channels';
-import type { Timestamp } from '@trustmonitor/protocol';
+import type { Timestamp, WebhookMessage } from '@trustmonitor/protocol';
 import { describeGroup, type Told } from './group-story.ts';
 import { MAX_TITLE, splitTitle } from './headline.ts';
 import type { Acknowledgement, MessageKind } from './kind.ts';
@@ -45,8 +45,16 @@ export interface GroupMessage {
   readonly alerts: readonly (AlertMessage | WithheldMessage)[];
 }
 
+/** JSON as a program holds it: read-only, and with undefined for a field that is not sent. */
+type Frozen<T> = T extends object
+  ? { readonly [Key in keyof T]: Frozen<T[Key]> | (undefined extends T[Key] ? undefined : never) }
+  : T;
+
+/** Webhooks get a payload as it is, so one that differs from the API's document must not compile. */
+type Documented<Payload extends Frozen<WebhookMessage>> = Payload;
+
 /** The payload of a notification. */
-export type Message = SingleMessage | GroupMessage;
+export type Message = Documented<SingleMessage | GroupMessage>;
 
 /** A type of a newer coordinator has at least the fields of a test. */
 export function findKind(message: SingleMessage): MessageKind<SingleMessage> {

@@ -1,5 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Micros, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { AlertSeverity } from '../resources/routing.ts';
+import { DeploymentOutcome } from './deployments.ts';
 import { QuarantineReason } from './network.ts';
 import { Verdict, Vote } from '../votes/verdict.ts';
 import { AnomalyKind } from '../monitors/anomalies.ts';
@@ -33,7 +35,13 @@ export const LiveEvent = Type.Union([
     to: Verdict,
   }),
   Strict({ type: Type.Literal('incident.opened'), ...incident }),
-  Strict({ type: Type.Literal('incident.updated'), ...incident }),
+  Strict({
+    type: Type.Literal('incident.updated'),
+    ...incident,
+    /** Present if somebody has answered, and absent if the outage itself has changed. */
+    change: Type.Optional(Type.Enum(['acknowledged', 'unacknowledged', 'escalated', 'noted'])),
+    by: Type.Optional(Type.String()),
+  }),
   Strict({ type: Type.Literal('incident.resolved'), ...incident }),
   Strict({
     type: Type.Literal('agent.lost'),
@@ -80,6 +88,39 @@ export const LiveEvent = Type.Union([
     monitor: Slug,
     kind: AnomalyKind,
     summary: Type.String(),
+  }),
+  Strict({
+    /** It is updated when its severity or its stage changes. */
+    type: Type.Enum([
+      'warning.opened',
+      'warning.updated',
+      'warning.acknowledged',
+      'warning.resolved',
+    ]),
+    at: Timestamp,
+    warning: Uuid7,
+    kind: Type.String({ examples: ['certificate'] }),
+    severity: AlertSeverity,
+    /** One of the monitors that see it. Absent for the warning of a source or an SLO. */
+    monitor: Type.Optional(Slug),
+  }),
+  Strict({
+    type: Type.Enum(['deployment.added', 'deployment.finished']),
+    at: Timestamp,
+    deployment: Uuid7,
+    service: Type.String(),
+    version: Type.String(),
+    outcome: DeploymentOutcome,
+  }),
+  Strict({
+    /** A resource is written when it is created or edited. */
+    type: Type.Enum(['resource.written', 'resource.deleted']),
+    at: Timestamp,
+    kind: Type.String({ examples: ['monitor', 'channel', 'status_page'] }),
+    /** Its id. */
+    resource: Type.String(),
+    /** Present if it is a monitor. */
+    monitor: Type.Optional(Slug),
   }),
 ]);
 export type LiveEvent = Static<typeof LiveEvent>;

@@ -64,6 +64,7 @@ export * from './uptime.ts';
 export * from './region-comparison.ts';
 export * from './users.ts';
 export * from './warnings.ts';
+export * from './webhooks.ts';
 export * from './alerts.ts';
 export { GAP_KINDS, GapResource } from './gaps.ts';
 export { ChannelSample, ChannelSampleInput } from './channel-sample.ts';

@@ -20,4 +20,12 @@ export const LIVE_EVENT_TYPES = [
   'agent.undrained',
   'monitor.anomalous',
   'monitor.normal',
+  'warning.opened',
+  'warning.updated',
+  'warning.acknowledged',
+  'warning.resolved',
+  'deployment.added',
+  'deployment.finished',
+  'resource.written',
+  'resource.deleted',
 ] as const satisfies readonly LiveEvent['type'][];

@@ -1,8 +1,9 @@
 """HTTP and server-sent events for the generated client, with the standard library only."""
 
 import json
-from collections.abc import Iterator
-from http.client import HTTPResponse
+import time
+from collections.abc import Callable, Iterator
+from http.client import HTTPException, HTTPResponse
 from typing import TYPE_CHECKING, Any, Generic, Self, TypeVar
 from urllib.error import HTTPError
 from urllib.parse import quote, urlencode
@@ -13,6 +14,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 Values = dict[str, Any]
+RECONNECT_SECONDS = 2
 
 
 class ApiError(Exception):
@@ -34,23 +36,51 @@ class StreamEnded(Exception):
 
 
 class Events(Generic[T]):
-    """An open stream. To resume it, pass `last_event_id` to the next call."""
+    """A stream that reconnects and replays what it missed. To resume it in another process, pass on `last_event_id`."""
 
-    def __init__(self, response: HTTPResponse) -> None:
-        self._response = response
-        self.last_event_id = response.getheader("Last-Event-ID")
+    def __init__(self, request: Request, send: Callable[[Request], HTTPResponse]) -> None:
+        self._request = request
+        self._send = send
+        self._is_closed = False
+        self._connect()
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
+        self._is_closed = True
         self._response.close()
 
     def __iter__(self) -> Iterator[T]:
+        while not self._is_closed:
+            try:
+                yield from self._read()
+            except (OSError, HTTPException):
+                pass
+            self._response.close()
+            self._reconnect()
+
+    def _connect(self) -> None:
+        self._response = self._send(self._request)
+        self.last_event_id = self._response.getheader("Last-Event-ID")
+
+    def _reconnect(self) -> None:
+        self._request.add_header("Last-Event-ID", self.last_event_id or "")
+        while not self._is_closed:
+            time.sleep(RECONNECT_SECONDS)
+            try:
+                return self._connect()
+            except ApiError as error:
+                if error.status < 500 and error.status != 429:
+                    raise
+            except (OSError, HTTPException):
+                pass
+
+    def _read(self) -> Iterator[T]:
         fields: dict[str, str] = {}
         for line in self._response:
             if line.strip():
-                name, _, value = line.decode().partition(":")
+                name, _, value = line.decode(errors="replace").partition(":")
                 fields[name] = value.strip()
                 continue
             self.last_event_id = fields.get("id", self.last_event_id)
@@ -97,7 +127,15 @@ class Transport:
 
     def _events(self, request: Request) -> Events[Any]:
         request.add_header("Accept", "text/event-stream")
-        return Events(self._open(request))
+        return Events(request, self._open)
+
+    def _pages(self, request_after: Callable[[str | None], Request], cursor: str | None) -> Iterator[Any]:
+        while True:
+            page = self._json(request_after(cursor))
+            yield from page["data"]
+            cursor = page["nextCursor"]
+            if cursor is None:
+                return
 
 
 def _pairs(values: Values) -> list[tuple[str, str]]:

@@ -1,11 +1,12 @@
 import os
 
-from trustmonitor import ApiError, Client
+from trustmonitor import ApiError, Client, read_webhook
 
 api = Client(os.environ["TM_URL"], os.environ["TM_TOKEN"], timeout=240)
 monitor = os.environ["MONITOR"]
+live = Client(os.environ["BREAKING_URL"], os.environ["TM_TOKEN"], timeout=240)
 
-with api.stream_events(monitor=monitor, type=["incident.opened"]) as events:
+with live.stream_events(monitor=monitor, type=["incident.opened"]) as events:
     made = api.create_monitor(
         {
             "id": monitor,
@@ -33,6 +34,10 @@ with api.stream_events(
     print(next(iter(resumed))["type"])
 
 print("listed", api.list_monitors(q=monitor, enabled=True, limit=1)["data"][0]["id"])
+print("paged", len({agent["id"] for agent in api.list_agents_all(limit=1)}))
+first, *others = read_webhook(os.environ["WEBHOOK"])
+assert first["type"] == "incident.resolved"
+print("notified", first["type"], first["monitor"]["id"], 1 + len(others))
 try:
     api.delete_monitor("none")
 except ApiError as error:

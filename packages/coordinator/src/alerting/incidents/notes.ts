@@ -1,5 +1,5 @@
 /** Adds notes to incidents, with their audit entries and events. */
-import type { Uuid7 } from '@trustmonitor/protocol';
+import type { LiveEvent, Uuid7 } from '@trustmonitor/protocol';
 import {
   insertIncidentNotes,
   retireAck,
@@ -44,12 +44,12 @@ interface Addition extends Pick<IncidentNote, 'kind' | 'note' | 'isPublic'> {
   readonly actor: Actor;
 }
 
-/** `act` names the audit entry. */
+/** `act` names the audit entry, and the event's `change`. */
 export async function addNotes(
   tx: Queryable,
   incidents: readonly (StoredIncident & Pick<IncidentNote, 'until'>)[],
   addition: Addition,
-  act: string,
+  act: NonNullable<Extract<LiveEvent, { type: 'incident.updated' }>['change']>,
 ): Promise<IncidentNote[]> {
   const { kind, note, isPublic, actor } = addition;
   const added = await insertIncidentNotes(
@@ -76,6 +76,8 @@ export async function addNotes(
       incident: id,
       monitor,
       verdict,
+      change: act,
+      by: actor.name,
     })),
   );
   return added;

@@ -15,7 +15,9 @@ const HEARTBEAT_MS = 15_000;
 const RECONNECT_MS = 2_000;
 
 const Query = Strict({
-  type: Type.Optional(Type.Array(Type.Enum([...LIVE_EVENT_TYPES]), { maxItems: 16 })),
+  type: Type.Optional(
+    Type.Array(Type.Enum([...LIVE_EVENT_TYPES]), { maxItems: LIVE_EVENT_TYPES.length }),
+  ),
   monitor: Type.Optional(Slug),
   sample: Type.Optional(
     Type.Boolean({
@@ -113,7 +115,9 @@ async function startOf(stream: OutStream, feed: EventFeed, lastId: string): Prom
   stream.write(`retry: ${RECONNECT_MS}\n\n`);
   if (lastId !== '') {
     const [row = 0, index = 0] = lastId.split('-').map(Number);
-    if (await feed.keeps(row)) return { row, index };
+    // A stream that began before the first row has missed nothing that is gone, as long as that row is kept.
+    const isFromStart = row === 0 && index === ROW_END;
+    if (await feed.keeps(isFromStart ? 1 : row)) return { row, index };
     stream.write(sseEvent('stream.reset', { reason: `event ${lastId} is no longer kept` }));
   }
   return { row: (await feed.position()) - 1, index: ROW_END };

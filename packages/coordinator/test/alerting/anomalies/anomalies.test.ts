@@ -207,7 +207,7 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
   const rows = await network.sql.rows<{ events: LiveEvent[] }>(
     'select events from event order by seq',
   );
-  const events = rows.flatMap((row) => row.events).filter((event) => 'kind' in event);
+  const events = rows.flatMap((row) => row.events).filter((event) => 'summary' in event);
   expect(events.map(({ type }) => type)).toEqual(['monitor.anomalous', 'monitor.normal']);
 });
 

@@ -1,12 +1,13 @@
 /** Event streams, one-off checks and idempotency keys. */
-import type {
-  CheckEvent,
-  CreatedToken,
-  HttpCheck,
+import {
+  type CheckEvent,
+  type CreatedToken,
+  type HttpCheck,
   LiveEvent,
-  MonitorResource,
-  Problem,
+  type MonitorResource,
+  type Problem,
 } from '@trustmonitor/protocol';
+import { Value } from 'typebox/value';
 import { ONE_OFF } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -67,6 +68,72 @@ describe('events', () => {
       headers: { 'last-event-id': 'yesterday' },
     });
     expect([refused.status, refused.body.code]).toEqual([422, 'input.invalid']);
+  });
+
+  test('cover edits and deployments, once they are committed', async () => {
+    const types = [
+      'resource.written',
+      'resource.deleted',
+      'deployment.added',
+      'deployment.finished',
+    ];
+    const listener = await listen(`?type=${types.join('&type=')}`);
+    const body = { name: 'All', selector: {}, target: 99.9 };
+    await api.call('PUT', '/v1/slos/tried?dryRun=true', { body });
+    await api.create('edited', { enabled: false });
+    await api.call('PUT', '/v1/slos/all', { body });
+    await api.call('DELETE', '/v1/slos/all');
+    const rollout = { service: 'shop', version: '7', outcome: 'running' };
+    const { id } = (await api.call<{ id: string }>('POST', '/v1/deployments', { body: rollout }))
+      .body;
+    await api.call('POST', `/v1/deployments/${id}/finish`, { body: { outcome: 'failed' } });
+    await listener.until('deployment.finished');
+    const events = listener.events.map(({ data }) => data);
+    expect(events).toMatchObject([
+      { type: 'resource.written', kind: 'monitor', resource: 'edited', monitor: 'edited' },
+      { type: 'resource.written', kind: 'slo', resource: 'all' },
+      { type: 'resource.deleted', kind: 'slo', resource: 'all' },
+      { type: 'deployment.added', deployment: id, ...rollout },
+      { type: 'deployment.finished', outcome: 'failed' },
+    ]);
+    expect(events.filter((event) => !Value.Check(LiveEvent, event))).toEqual([]);
+    expect(await sql.count('queued_event')).toBe(0);
+  });
+
+  test('cover each step of a warning once', async () => {
+    const source = { id: 'tool', type: 'pagerduty' };
+    const { address } = (
+      await api.call<{ address: { key: string } }>('POST', '/v1/sources', { body: source })
+    ).body;
+    const listener = await listen(
+      `?type=warning.${['opened', 'updated', 'acknowledged', 'resolved'].join('&type=warning.')}`,
+    );
+    const send = (action: string, severity = 'warning') =>
+      api.as(null).call('POST', '/v2/enqueue', {
+        body: {
+          routing_key: address.key,
+          event_action: action,
+          dedup_key: 'disk',
+          payload: { summary: 'Disk', source: 'db', severity },
+        },
+      });
+    await send('trigger');
+    const { warning } = (await listener.until('warning.opened', ({ kind }) => kind === 'inbound'))
+      .data;
+    await send('trigger');
+    await send('trigger', 'critical');
+    await network.stored();
+    await api.call('POST', `/v1/warnings/${String(warning)}/ack`, { body: {} });
+    await send('resolve');
+    await listener.until('warning.resolved', (event) => event['warning'] === warning);
+    const events = listener.events.filter(({ data }) => data['warning'] === warning);
+    expect(events.map(({ event }) => event.replace('warning.', ''))).toEqual([
+      'opened',
+      'updated',
+      'acknowledged',
+      'resolved',
+    ]);
+    expect(events.filter(({ data }) => !Value.Check(LiveEvent, data))).toEqual([]);
   });
 
   test('come from whichever coordinator wrote them', async () => {

@@ -222,7 +222,8 @@ test.each(STORES)(
     });
     expect((await selectMonitor(database, 'checkout'))?.flappingSince).toBeNull();
     const events = await sql.rows<{ type: string }>(
-      `select e ->> 'type' as type from event, jsonb_array_elements(events) as e order by seq`,
+      `select e ->> 'type' as type from event, jsonb_array_elements(events) as e
+        where e ->> 'type' like 'monitor.%' order by seq`,
     );
     expect(events.map(({ type }) => type)).toEqual(
       isStored ? ['monitor.flapping', 'monitor.settled'] : [],

@@ -1,6 +1,7 @@
 /** Formats each event as one line. */
 import type { LiveEvent } from '@trustmonitor/protocol';
 import type { Paint } from '@trustmonitor/cli-base/output/paint';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import {
   COLOUR_OF_VERDICT,
   COLOUR_OF_VOTE,
@@ -8,7 +9,7 @@ import {
   milliseconds,
 } from '@trustmonitor/cli-base/output/words';
 
-/** `2026-01-31 12:00:00Z  shop  vote  eu-west up  134ms`. Names are slugs: nothing to escape. */
+/** `2026-01-31 12:00:00Z  shop  vote  eu-west up  134ms`. */
 export function eventLine(event: LiveEvent, paint: Paint): string {
   const [subject, what] = wordsOf(event, paint);
   return `${paint('dim', instant(event.at))}  ${subject}  ${what}`;
@@ -28,7 +29,7 @@ function wordsOf(event: LiveEvent, paint: Paint): [string, string] {
     case 'incident.opened':
     case 'incident.updated':
     case 'incident.resolved': {
-      const step = event.type.slice('incident.'.length);
+      const step = 'change' in event ? event.change : event.type.slice('incident.'.length);
       const verdict = paint(COLOUR_OF_VERDICT[event.verdict], event.verdict);
       return [event.monitor, `incident  ${step} ${event.incident}: ${verdict}`];
     }
@@ -58,6 +59,22 @@ function wordsOf(event: LiveEvent, paint: Paint): [string, string] {
       return [event.monitor, paint('yellow', `anomaly   ${event.summary}`)];
     case 'monitor.normal':
       return [event.monitor, `anomaly   over: ${event.summary}`];
+    case 'warning.opened':
+    case 'warning.updated':
+    case 'warning.acknowledged':
+    case 'warning.resolved': {
+      const step = event.type.slice('warning.'.length);
+      return [event.monitor ?? '-', `warning   ${step} ${event.warning}: ${event.kind}`];
+    }
+    case 'deployment.added':
+    case 'deployment.finished':
+      return [printable(event.service), `deploy    ${printable(event.version)}: ${event.outcome}`];
+    case 'resource.written':
+    case 'resource.deleted':
+      return [
+        printable(event.resource),
+        `edit      ${event.kind} ${event.type.slice('resource.'.length)}`,
+      ];
   }
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 
 	tm "trustmonitor"
@@ -21,7 +22,8 @@ func main() {
 	api := tm.Client{URL: os.Getenv("TM_URL"), Token: os.Getenv("TM_TOKEN")}
 
 	listen := tm.StreamEventsParams{Monitor: &id, Type: &[]string{"incident.opened", "incident.resolved"}}
-	events := must(api.StreamEvents(ctx, listen))
+	live := tm.Client{URL: os.Getenv("BREAKING_URL"), Token: api.Token}
+	events := must(live.StreamEvents(ctx, listen))
 	made := must(api.CreateMonitor(ctx, tm.MonitorInput{
 		ID:       &id,
 		Name:     "Café",
@@ -50,6 +52,14 @@ func main() {
 
 	page := must(api.ListMonitors(ctx, tm.ListMonitorsParams{Q: &id, Enabled: tm.Ptr(true), Limit: tm.Ptr[int64](1)}))
 	fmt.Println("listed", page.Data[0].ID)
+	agents, seen := api.ListAgentsAll(ctx, tm.ListAgentsParams{Limit: tm.Ptr[int64](1)}), map[string]bool{}
+	for agent, err := agents.Next(); err != io.EOF; agent, err = agents.Next() {
+		seen[must(agent, err).ID] = true
+	}
+	fmt.Println("paged", len(seen))
+	notifications := must(tm.ReadWebhook([]byte(os.Getenv("WEBHOOK"))))
+	first := notifications[0].(*tm.WebhookIncident)
+	fmt.Println("notified", first.Type, first.Monitor.ID, len(notifications))
 	var refused *tm.APIError
 	if errors.As(api.DeleteMonitor(ctx, "none", tm.DeleteMonitorParams{}), &refused) {
 		fmt.Println("refused", refused.Status, refused.Problem.Code)

@@ -3,6 +3,7 @@ import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
 import { COORDINATOR_VERSION } from '../../../platform/runtime/version.ts';
 import { scopeOf } from '../access/auth.ts';
+import { findAudience } from './audience.ts';
 import { exampleOf } from './example-of.ts';
 import { HEADERS, headersOf } from './headers.ts';
 import { operationIdOf } from './operation-id.ts';
@@ -11,6 +12,7 @@ import { SharedSchemas } from './shared-schemas.ts';
 import { mapInSlices, startSlices } from '../../../platform/runtime/yield.ts';
 import { describeError, listErrors } from './errors.ts';
 import { findRequestExample } from './request-examples.ts';
+import { listWebhooks } from './webhooks.ts';
 
 interface Document {
   readonly components: Record<string, unknown>;
@@ -22,7 +24,10 @@ const DESCRIPTION = `Monitors, rounds, incidents and their evidence.
 Errors are problem details (RFC 9457) with a stable \`code\`. Lists take \`limit\` and \`cursor\`, and
 return \`data\` and \`nextCursor\`. POST accepts an \`Idempotency-Key\`; \`ETag\` and \`If-Match\` prevent
 lost updates. \`RateLimit-Limit\`, \`-Remaining\` and \`-Reset\` report the rate limit.
-\`x-required-scope\` is the scope that a token needs.`;
+\`x-required-scope\` is the scope that a token needs.
+
+\`x-audience\` is \`core\` for what most integrations need, \`extended\` for special features, and
+\`internal\` for what the console, the demo and agents call. Do not build on the internal ones.`;
 
 const ROUTES_AT_ONCE = 2;
 
@@ -120,6 +125,7 @@ export async function documentOf(app: FastifyInstance): Promise<object> {
         successes[status] = { $ref: PROBLEM.$ref + String(status) };
       }
       operation.responses = { ...successes, default: PROBLEM };
+      operation['x-audience'] = findAudience(path);
       operation.operationId ??= operationIdOf({ method, path, isList });
     }
     return [path.replace('{*}', '{path}'), shared.refer(methods)] as const;
@@ -131,6 +137,7 @@ export async function documentOf(app: FastifyInstance): Promise<object> {
   return {
     ...head,
     paths: Object.fromEntries(described),
+    webhooks: shared.refer(listWebhooks()),
     components: { ...components, schemas: shared.all, responses, headers: HEADERS },
   };
 }

@@ -38,4 +38,4 @@ function capital(part: string): string {
 }
 
 const singular = (word: string): string =>
-  /(?:ss|us|is)$/.test(word) ? word : word.replace(/ies$/, 'y').replace(/s$/, '');
+  /(?:ss|us|is)$/.test(word) ? word : word.replace(/ies$/, 'y').replace(/(?<=ch)es$|s$/, '');

@@ -12,6 +12,7 @@ export interface Response {
 
 export interface Operation {
   operationId?: string;
+  'x-audience'?: string;
   readonly security?: readonly unknown[];
   readonly parameters?: readonly { readonly in: string; name: string }[];
   readonly requestBody?: { readonly content?: Record<string, Media> };

@@ -1,0 +1,20 @@
+-- The live events of edits and deployments. Every writer records its change in `audit`, so none can forget its event.
+create or replace function queue_audit_events() returns trigger language plpgsql as $$
+begin
+  insert into queued_event (events)
+  select jsonb_agg(
+           case when kind = 'deployment'
+                then jsonb_build_object('type', action, 'deployment', detail -> 'id', 'service', subject,
+                                        'version', detail -> 'version', 'outcome', detail -> 'outcome')
+                else jsonb_strip_nulls(jsonb_build_object(
+                       'type', case when verb in ('deleted', 'removed') then 'resource.deleted' else 'resource.written' end,
+                       'kind', kind, 'resource', subject, 'monitor', case when kind = 'monitor' then subject end))
+           end order by id)
+    from added, split_part(action, '.', 1) as kind, split_part(action, '.', 2) as verb
+   where action in ('deployment.added', 'deployment.finished')
+      or kind in ('monitor', 'channel', 'routing', 'rotation', 'source', 'slo', 'sla', 'maintenance', 'silence',
+                  'status_page', 'team', 'client')
+         and verb in ('created', 'written', 'updated', 'changed', 'extended', 'ended', 'deleted', 'removed')
+  having count(*) > 0;
+  return null;
+end $$;
