@@ -38,6 +38,10 @@ spec:
                 group:
                   description: a heading to list it under; routes can match it
                   type: string
+                client:
+                  description: the client that it belongs to, or `null` for none
+                  type: string
+                  nullable: true
                 labels:
                   description: names and values that selectors match
                   type: object
