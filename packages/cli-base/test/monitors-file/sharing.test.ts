@@ -145,6 +145,11 @@ monitors:
     ]);
   });
 
+  test('matches an accent however it is saved', async () => {
+    const text = TEXT.replace('tier: web', 'tier: cafe\u0301');
+    expect(await load(text, {}, ofTier('caf\u00E9'))).toMatchObject({ monitors: [{ id: 'shop' }] });
+  });
+
   test('does not pass over a monitor whose label has no value', async () => {
     const text = TEXT.replace('tier: db', "tier: '${TIER}'");
     expect(await load(text, {}, ofTier('web'))).toEqual([expect.stringContaining('no TIER')]);

@@ -1,10 +1,11 @@
 /** Narrows monitors files to some of their monitors, so that the rest needs no variables. */
 import {
+  cleanText,
+  mapValues,
   MONITOR_KIND,
   RESOURCE_KINDS,
   pickApiDefaults,
   pickFitting,
-  type Selectable,
 } from '@trustmonitor/protocol';
 import { isMap, type Document } from 'yaml';
 import { fieldsOf, isFields, listOf, type Fields } from '../values.ts';
@@ -74,5 +75,13 @@ function isWanted(monitor: unknown, select: Select): boolean {
   const { group = null, labels = {} } = fieldsOf(monitor);
   const texts = [names.id, names.name, group ?? '', ...Object.values(fieldsOf(labels))];
   if (!isFields(labels) || texts.some((one) => typeof one !== 'string')) return true;
-  return select({ ...names, group, labels } as Selectable, fieldsOf(monitor));
+  // As the server stores them: an editor may save an accent as a separate character.
+  const clean = (text: unknown) => cleanText(text as string);
+  const described = {
+    id: names.id,
+    name: clean(names.name),
+    group: group === null ? null : clean(group),
+    labels: mapValues(labels, clean),
+  };
+  return select(described, fieldsOf(monitor));
 }

@@ -38,6 +38,7 @@ function listOf(always: Record<string, fc.Arbitrary<unknown>>, atTimes: typeof a
 const channels = listOf({ type: one('webhook'), url: one(`${HERE}/a`, `${HERE}/b`) });
 /** Equal values are also drawn in different spellings. */
 const SECTIONS = {
+  clients: listOf({ name: one('Bakery', 'Florist') }),
   channels: channels.map((some) => [{ id: 'ops', type: 'webhook', url: HERE }, ...some]),
   personalChannels: listOf(
     {
