@@ -2,7 +2,7 @@
 import { MONITOR_KIND, slugOf, type ResourceKind } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
-import { findNames } from './filed-monitor.ts';
+import { findNames } from './find-names.ts';
 import { at, type Path } from './pointer.ts';
 
 /** An item of a section, with its position. */

@@ -3,7 +3,6 @@ import {
   isTrustMonitorError,
   maintenanceInputParser,
   monitorIdOf,
-  monitorNameOf,
   nestedWindowId,
   TrustMonitorError,
   type FieldError,
@@ -21,16 +20,6 @@ export function monitorOf(written: FiledMonitor): MonitorInput {
   const monitor = { ...written };
   delete monitor.maintenance;
   return monitor;
-}
-
-/** Null if the monitor is too faulty to have a name. */
-export function findNames(written: unknown): { id: string; name: string } | null {
-  try {
-    const monitor = written as MonitorInput;
-    return { id: monitorIdOf(monitor), name: monitorNameOf(monitor) };
-  } catch {
-    return null;
-  }
 }
 
 /** Throws `input.invalid` with the fields of all windows, below `/maintenance`. */

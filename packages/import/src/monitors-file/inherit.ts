@@ -1,7 +1,7 @@
 /** Writes a file's `defaults` into a monitor. */
 import { FiledMonitor, pickFitting } from '@trustmonitor/protocol';
 import { isFields, type Fields } from '../values.ts';
-import { findNames } from './filed-monitor.ts';
+import { findNames } from './find-names.ts';
 import { at, type Path } from './pointer.ts';
 import { memberOf, type SchemaNode } from './schema-node.ts';
 

@@ -11,7 +11,7 @@ import { isMap, type Document } from 'yaml';
 import { fieldsOf, isFields, listOf, type Fields } from '../values.ts';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
-import { findNames } from './filed-monitor.ts';
+import { findNames } from './find-names.ts';
 import type { Select } from './host.ts';
 import { inheritDefaults } from './inherit.ts';
 import { at, type Path } from './pointer.ts';
