@@ -106,7 +106,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
 
     test('a hand-picked page loses a site that moves, which brings no past along', async () => {
       await page.goto('/status-pages/crumb');
-      expect(await page.getByLabel('Client').inputValue()).toBe('bakery');
+      expect(await page.getByLabel('Client', { exact: true }).inputValue()).toBe('bakery');
       await press('Edit list');
       await review(page, 'client-page-editor');
       await press('Save page');
@@ -124,7 +124,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
         groups: [{ select: { monitors: ['cakes'] } }],
       });
       await page.goto('/status-pages/new');
-      await page.getByLabel('Client').selectOption('Florist');
+      await page.getByLabel('Client', { exact: true }).selectOption('Florist');
       await page.getByLabel('Add a monitor to Services').selectOption('All of Florist');
       await shows('with their past incidents: Roses.');
       await shows('without their time with other clients: Cake orders.');
@@ -154,8 +154,10 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     test('a monitor and a channel choose their client', async () => {
       await page.goto('/monitors/roses/edit');
       await unfold(page, 'Group, labels');
-      await expect.poll(() => page.getByLabel('Client').inputValue()).toBe('florist');
-      await page.getByLabel('Client').selectOption('Notary');
+      await expect
+        .poll(() => page.getByLabel('Client', { exact: true }).inputValue())
+        .toBe('florist');
+      await page.getByLabel('Client', { exact: true }).selectOption('Notary');
       expect(await page.getByLabel('Group', { exact: true }).inputValue()).toBe('Notary');
       await review(page, 'client-monitor-editor');
       await press('Save changes');
