@@ -152,9 +152,9 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     const root = ['--root', join(env.TM_DATA_DIR, 'root.json')];
     await command('verify', BUNDLE, ...root);
     expect((await command('log', 'audit', ...root)).stdout).toContain('PASSED');
-    const { stdout: plan } = await command('plan', join(folder, 'monitors.yaml'));
-    expect(plan).toContain('unchanged');
-    expect(plan).not.toMatch(/create|update|delete/);
+    const { stdout, stderr } = await command('plan', join(folder, 'monitors.yaml'));
+    expect(stderr).toMatch(/^Plan: \d+ unchanged/m);
+    expect(stdout).not.toMatch(/create|update|delete/);
   });
 
   // Later networks are strict from the start.

@@ -1,6 +1,6 @@
 /** Asks what a channel gets: whatever is routed to it, or only the outages of a client or of some monitors. */
 import { isEverything, type Selector } from '@trustmonitor/protocol';
-import { useClients } from '../api/clients.ts';
+import { useClients } from '../parts/use-clients.ts';
 import { fieldText } from '../model/fields.ts';
 import { Select } from '../parts/field.tsx';
 import { SelectorPicker } from '../parts/selector-picker.tsx';

@@ -1,7 +1,7 @@
 /** Gives monitors to a client, after the server has said what that publishes. */
 import { findClientGroup, type ClientResource, type MonitorUptime } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { useClientNames } from '../api/clients.ts';
+import { useClientNames } from '../parts/use-clients.ts';
 import { reloadAll } from '../api/resource.ts';
 import { EditForm } from '../overview/bulk-form.tsx';
 import { Dialog } from '../parts/dialog.tsx';

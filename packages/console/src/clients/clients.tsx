@@ -1,7 +1,7 @@
 /** Lists the clients, also those without monitors and those that were removed. */
 import { IMPORT_OWNER, type ClientResource, type MonitorUptime } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { useClients } from '../api/clients.ts';
+import { useClients } from '../parts/use-clients.ts';
 import { useMonitorList } from '../api/overview.ts';
 import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';

@@ -1,7 +1,7 @@
 /** Gives a client a channel, a status page and a monthly report, in one transaction. */
 import { useState, type ReactNode } from 'react';
 import { Unchecked, write } from '../api/client.ts';
-import { useClients } from '../api/clients.ts';
+import { useClients } from '../parts/use-clients.ts';
 import { reloadAll } from '../api/resource.ts';
 import { ChannelInput } from '../channels/channel-input.tsx';
 import { fieldsOf, kinds } from '../channels/channels.ts';

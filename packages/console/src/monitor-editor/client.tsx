@@ -1,6 +1,6 @@
 /** Shows and chooses the client of a monitor. */
 import { findClientGroup } from '@trustmonitor/protocol';
-import { useClients } from '../api/clients.ts';
+import { useClients } from '../parts/use-clients.ts';
 import { ClientSelect } from '../parts/client.tsx';
 import { usePlaces } from '../status-pages/public-places.tsx';
 import type { FormProps } from './bind.ts';

@@ -7,7 +7,7 @@ import {
 } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { setPaused } from '../api/actions.ts';
-import { listOwners, useClients } from '../api/clients.ts';
+import { listOwners, useClients } from '../parts/use-clients.ts';
 import { useMonitorList, useOpenSilences } from '../api/overview.ts';
 import { reloadAll, useAll } from '../api/resource.ts';
 import { ClientCards } from '../clients/client-cards.tsx';

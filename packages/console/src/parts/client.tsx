@@ -1,5 +1,5 @@
 /** Shows and chooses the client that something belongs to. */
-import { useClientNames, useClients } from '../api/clients.ts';
+import { useClientNames, useClients } from './use-clients.ts';
 import { Link } from '../navigation.tsx';
 import { paths } from '../routes.ts';
 import { useIsLimited } from '../session.tsx';

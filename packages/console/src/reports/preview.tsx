@@ -1,7 +1,7 @@
 /** The report of a period, as its readers will see it. */
 import { route } from '@trustmonitor/client';
 import type { ReportList, ReportSummary } from '@trustmonitor/protocol';
-import { useClientNames } from '../api/clients.ts';
+import { useClientNames } from '../parts/use-clients.ts';
 import { served } from '../base.ts';
 import { capitalised } from '../model/words.ts';
 import { setQuery } from '../navigation.tsx';

@@ -3,7 +3,7 @@ import { route } from '@trustmonitor/client';
 import type { ClientResource, MonitorResource, MonitorUptime } from '@trustmonitor/protocol';
 import { useRef } from 'react';
 import { get, getAll } from '../api/client.ts';
-import { useClients } from '../api/clients.ts';
+import { useClients } from '../parts/use-clients.ts';
 import { useMonitorList } from '../api/overview.ts';
 import { useResource, useRead } from '../api/resource.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';

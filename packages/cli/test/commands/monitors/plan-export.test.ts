@@ -15,6 +15,8 @@ const network = await testNetwork();
 await network.start();
 const env = { TM_URL: network.api.url, TM_TOKEN: await network.token() };
 const HERE = `http://127.0.0.1:${await closedPort()}`;
+// An export conceals the path of a webhook, so only another host shows there.
+const OTHER = HERE.replace('127.0.0.1', '127.0.0.2');
 const [ADA, BEN] = ['ada@example.com', 'ben@example.com'];
 for (const email of [ADA, BEN]) await joined(network.api, email, { role: 'responder' });
 
@@ -35,7 +37,7 @@ function listOf(always: Record<string, fc.Arbitrary<unknown>>, atTimes: typeof a
     .map((pair) => pair.flatMap((found, i) => (found === null ? [] : [{ id: `r${i}`, ...found }])));
 }
 
-const channels = listOf({ type: one('webhook'), url: one(`${HERE}/a`, `${HERE}/b`) });
+const channels = listOf({ type: one('webhook'), url: one(`${HERE}/a`, `${OTHER}/b`) });
 /** Equal values are also drawn in different spellings. */
 const SECTIONS = {
   clients: listOf({ name: one('Bakery', 'Florist') }),
@@ -46,7 +48,7 @@ const SECTIONS = {
       by: one('channel'),
       channel: one(
         { id: 'own', type: 'webhook', url: `${HERE}/a` },
-        { id: 'own', type: 'webhook', url: `${HERE}/b` },
+        { id: 'own', type: 'webhook', url: `${OTHER}/b` },
       ),
     },
     { after: one('2m', '120s', '5m') },

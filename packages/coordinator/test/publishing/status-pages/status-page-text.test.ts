@@ -1,9 +1,9 @@
 /** Markdown and languages on status pages. */
+import { escapeMarkdown } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { EN } from '../../../src/publishing/status-pages/languages/en.ts';
 import { LANGUAGES } from '../../../src/publishing/status-pages/languages/index.ts';
 import {
-  escapeMarkdown,
   renderMarkdown,
   stripMarkdown,
 } from '../../../src/publishing/status-pages/render/markdown.ts';

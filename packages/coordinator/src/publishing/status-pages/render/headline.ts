@@ -3,7 +3,8 @@ import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
 import type { Headline } from '../view/headline.ts';
 import { isDeclared, type Story } from '../view/stories.ts';
 import { listComponents, type PageView } from '../view/view.ts';
-import { fill, fillMarkup, headlineOf, timeOf } from '../view/words.ts';
+import { headlineOf } from '../view/headline.ts';
+import { fill, fillMarkup, timeOf } from '../view/words.ts';
 import {
   affected,
   declaredMark,

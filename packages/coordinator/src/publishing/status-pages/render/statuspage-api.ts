@@ -7,7 +7,8 @@ import { formatTimestamp } from '@trustmonitor/protocol';
 import { changedAt, isDeclared, statusOf, storiesOf, type Story } from '../view/stories.ts';
 import { summaryOf, type State } from '../view/state.ts';
 import type { ComponentView, MaintenanceView, Named, PageView } from '../view/view.ts';
-import { fill, headlineOf } from '../view/words.ts';
+import { headlineOf } from '../view/headline.ts';
+import { fill } from '../view/words.ts';
 import { findDetails, publicIdOf } from '../view/rows.ts';
 
 const COMPONENT_STATUS = {

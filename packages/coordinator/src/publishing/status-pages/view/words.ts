@@ -2,7 +2,6 @@
 import { formatSpan, percentOf, type BadgePeriod, type PagePeriod } from '@trustmonitor/protocol';
 import { markup, type Markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
-import type { PageView } from './view.ts';
 import { nameOffset, toWallMs } from './zone.ts';
 
 export function fill(sentence: string, values: Readonly<Record<string, string | number>>): string {
@@ -22,13 +21,6 @@ export function fillMarkup(
     return label === undefined ? markup`${value}` : markup`<a href="${value}">${label}</a>`;
   });
   return markup`${parts}`;
-}
-
-/** A declared partial outage says nothing about regions. */
-export function headlineOf({ state, isDeclared, groups, words }: PageView): string {
-  const rows = groups.flatMap(({ components }) => components);
-  if (rows.length > 0 && rows.every((one) => one.state === 'down')) return words.page.allDown;
-  return isDeclared && state === 'partial' ? words.page.partialOutage : words.headlines[state];
 }
 
 /** Isolates right-to-left text, so that it does not reorder its surroundings (UAX #9). */

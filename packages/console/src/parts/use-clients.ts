@@ -2,8 +2,8 @@
 import { route } from '@trustmonitor/client';
 import type { ClientResource, MonitorUptime } from '@trustmonitor/protocol';
 import { useIsLimited } from '../session.tsx';
-import { getAll } from './client.ts';
-import { useRead, type Resource } from './resource.ts';
+import { getAll } from '../api/client.ts';
+import { useRead, type Resource } from '../api/resource.ts';
 
 /** Empty for a person who is limited to teams. */
 export function useClients(which: { removed?: true } = {}): Resource<readonly ClientResource[]> {
