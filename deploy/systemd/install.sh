@@ -76,7 +76,7 @@ case $(readlink -f "$node") in
 esac
 cat > "$root/usr/local/bin/trustmonitor" <<WRAPPER
 #!/bin/sh
-exec $node /opt/trustmonitor/current/packages/cli/bin/trustmonitor.js "\$@"
+exec $node -- /opt/trustmonitor/current/packages/cli/bin/trustmonitor.js "\$@"
 WRAPPER
 chmod 755 "$root/usr/local/bin/trustmonitor"
 

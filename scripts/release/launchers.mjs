@@ -4,6 +4,6 @@ export { LAUNCHER } from '../../packages/coordinator/src/manage/installer/launch
 export const WINDOWS_LAUNCHER = [
   '@setlocal',
   '@set TM_COMMAND_NAME=trustmonitor',
-  '@"%~dp0node.exe" "%~dp0packages\\cli\\bin\\trustmonitor.js" %*',
+  '@"%~dp0node.exe" -- "%~dp0packages\\cli\\bin\\trustmonitor.js" %*',
   '',
 ].join('\r\n');

@@ -87,6 +87,8 @@ export const ERROR_CATALOGUE = {
   'check.overdue': { title: 'A requested check has no result', http: 503 },
   'lease.lost': { title: 'Another coordinator has taken over', http: 503 },
   'api.unreachable': { title: 'The API is unreachable', http: 503 },
+  'check.stopped': { title: 'The run was stopped', http: 503 },
+  'preview.redirected': { title: 'The preview redirects to the site that it replaces', http: 400 },
   'preview.unavailable': { title: 'The site did not come up in time', http: 503 },
 
   // Keys, signatures and messages between our own parts

@@ -11,15 +11,21 @@ const CHOOSING_SERVER = ['TM_URL', 'TM_CONTEXT'];
 /** Node takes the rest of such a value for a comment, and a shell and Docker do not. */
 const CUT_VALUE = /^[ \t]*(?:export +)?(\w+)=(?:[^\s'"`#][^\s#]*)?#/m;
 
-/** As in Node and Docker Compose, a later file wins over an earlier one, and the environment over both. */
+/** As in Node and Docker Compose, a later file wins over an earlier one, and the environment over both, unless `prefersFiles`. */
 export async function addEnvFiles(
   env: Environment,
   paths: readonly string[],
+  prefersFiles: boolean,
 ): Promise<Environment> {
   if (paths.length === 0) return env;
   const values: Record<string, string | undefined> = {};
   for (const path of paths) Object.assign(values, await readEnvFile(path, env));
-  return { ...values, ...pickBy(env, (value) => value !== undefined && value !== '') };
+  // `NAME` and `NAME_FILE` set the same variable.
+  const variableOf = (name: string): string => name.replace(/_FILE$/, '');
+  const preferred = new Set(prefersFiles ? Object.keys(values).map(variableOf) : []);
+  const wins = (value: string | undefined, name: string): boolean =>
+    value !== undefined && value !== '' && !preferred.has(variableOf(name));
+  return { ...values, ...pickBy(env, wins) };
 }
 
 async function readEnvFile(path: string, env: Environment): Promise<Environment> {

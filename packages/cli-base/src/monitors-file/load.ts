@@ -14,6 +14,8 @@ export interface LoadOptions {
   /** Secrets need no values: enough to validate or plan the files, but not to apply them. */
   readonly allowUnset?: boolean;
   readonly envFile?: readonly string[] | undefined;
+  /** The files of `envFile` win over the environment. */
+  readonly prefersEnvFile?: boolean;
   /** Loads only these monitors, and no other section. */
   readonly select?: Select;
 }
@@ -22,10 +24,10 @@ export interface LoadOptions {
 export async function loadMonitors(
   paths: string | readonly string[],
   env: Environment,
-  { allowUnset = false, envFile = [], select }: LoadOptions = {},
+  { allowUnset = false, envFile = [], prefersEnvFile = false, select }: LoadOptions = {},
 ): Promise<Loaded> {
   return readMonitorsFiles(await readSources([paths].flat()), {
-    env: await addEnvFiles(env, envFile),
+    env: await addEnvFiles(env, envFile, prefersEnvFile),
     unsetSecret: allowUnset ? UNSET_SECRET : undefined,
     select,
     readFile: readNamedFile,

@@ -66,11 +66,11 @@ export function substituteEnvironment(
               : isMistyped
                 ? null
                 : findStandIn(place, unsetSecret);
-            if (standIn === null) refuse(notSet(name, saved));
+            if (standIn === null) refuse(notSet(name, saved, host));
             else unsetSecrets.add(name);
             if (typeof standIn === 'string') return standIn;
             if (standIn !== null) references.push(standIn);
-          } else refuse(host.describeUnset?.(name) ?? notSet(name, saved));
+          } else refuse(host.describeUnset?.(name) ?? notSet(name, saved, host));
           return whole;
         },
       );
@@ -100,7 +100,8 @@ function savedAround(ancestors: readonly unknown[]): ReadonlySet<string> | null 
   );
 }
 
-function notSet(name: string, saved: ReadonlySet<string> | null): string {
+function notSet(name: string, saved: ReadonlySet<string> | null, { env }: Host): string {
+  if (env[name] === '') return `${name} is empty; give it a value, or write \${${name}:-a default}`;
   if (saved !== null) {
     const meant = nearest(name, [...saved]);
     const hint = meant === undefined ? '' : `; did you mean \${${meant}}?`;

@@ -1,9 +1,11 @@
 /** `check --file` as a test suite, against real sites on this machine. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { closedPort } from '@trustmonitor/testkit/targets';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { fakeApi } from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
@@ -50,6 +52,10 @@ describe('a suite', () => {
     [['search', 'Check out'], EXIT.failed, '1 of 2 failed: checkout'],
     [['--label', 'tier=wbe'], EXIT.usage, 'matches the selection'],
     [['search', 'chekout'], EXIT.usage, 'did you mean checkout'],
+    [['--monitor', 'search', '--monitor', 'chekout'], EXIT.usage, 'did you mean checkout?'],
+    [['--group', 'shop', '--group', 'blog'], EXIT.usage, 'matches --group blog'],
+    [['--label', 'teir!=web'], EXIT.usage, 'did you mean tier?'],
+    [['--label', 'preview!=skip', 'search'], EXIT.ok, '1 of 1 passed'],
     [['backup'], EXIT.usage, 'paused or not probed: backup'],
     [['admin'], EXIT.usage, 'the environment has no UNSET'],
     [['--report', 'html'], EXIT.usage, 'write junit, markdown or github'],
@@ -59,6 +65,11 @@ describe('a suite', () => {
   ])('with %j exits with %i', async (args, exit, text) => {
     const { code, stdout, stderr } = await check(await writeShop(), ...args);
     expect([code, stdout + stderr]).toEqual([exit, expect.stringContaining(text)]);
+  });
+
+  test('says that a secret is empty, as a CI job gets one that it may not read', async () => {
+    const args = ['check', '-f', await writeShop(), '--local', 'admin'];
+    expect((await tm(args, { env: { UNSET: '' } })).stderr).toContain('UNSET is empty');
   });
 
   test('runs its checks at the same time', async () => {
@@ -142,6 +153,82 @@ describe('--base-url', () => {
     expect(sent.stdout + sent.stderr).not.toContain('hush');
   });
 });
+
+describe('a preview', () => {
+  const redirectTo =
+    (origin: string): RequestListener =>
+    ({ url }, response) =>
+      response.writeHead(307, { location: `${origin}${url}` }).end();
+
+  test('that redirects to production does not pass, and nothing is written there', async () => {
+    const live = await openSite();
+    const preview = await openSite(redirectTo(live.url));
+    const request = { method: 'PUT', url: `${live.url}/cart` };
+    const file = await writeMonitors([
+      { id: 'home', url: live.url },
+      { name: 'Order', type: 'journey', steps: [{ name: 'Fill', request }] },
+    ]);
+    const { code, stdout, stderr } = await check(file, '--base-url', preview.url);
+    expect([code, lastLine(stdout)], stderr).toEqual([
+      EXIT.usage,
+      expect.stringMatching(/^2 of 2 not run/),
+    ]);
+    expect(stdout).toContain(`the preview redirects to ${live.url}`);
+    expect(live.seen.map(({ method }) => method)).toEqual(['GET', 'GET']);
+  });
+
+  test('may redirect to another site', async () => {
+    const [live, login] = await Promise.all([openSite(), openSite()]);
+    const preview = await openSite(redirectTo(login.url));
+    const file = await writeMonitors([{ id: 'home', url: live.url }]);
+    expect((await check(file, '--base-url', preview.url)).code).toBe(EXIT.ok);
+  });
+
+  test('is waited for while it redirects to production', async () => {
+    const live = await openSite();
+    const starting = [redirectTo(live.url)];
+    const preview = await openSite((request, response) =>
+      starting.length > 0 ? starting.pop()?.(request, response) : response.end(),
+    );
+    const file = await writeMonitors([{ id: 'home', url: live.url }]);
+    const { code, stderr } = await check(file, '--base-url', preview.url, '--wait', '5m');
+    expect([code, stderr]).toEqual([EXIT.ok, expect.stringContaining('(the preview redirects to')]);
+  });
+
+  test.each(['KEY', 'KEY_FILE'])('gets the %s of --env-file, not that of the job', async (name) => {
+    const keys: unknown[] = [];
+    const preview = await openSite(({ headers }, response) => {
+      keys.push(headers['key']);
+      response.end();
+    });
+    const { url } = await openSite();
+    const http = { headers: { key: { secret: '${KEY}' } } };
+    const file = await writeMonitors([{ id: 'api', url, http }]);
+    await writeFile(`${file}.key`, 'for-previews');
+    await writeFile(`${file}.env`, `${name}=${name === 'KEY' ? 'for-previews' : `${file}.key`}`);
+    const args = ['--base-url', preview.url, '--send-secrets', '--env-file', `${file}.env`];
+    await tm(['check', '-f', file, '--local', ...args], { env: { KEY: 'for-production' } });
+    expect(keys).toEqual(['for-previews']);
+  });
+});
+
+test('a run that is stopped reports what it has found', async () => {
+  const { url } = await openSite((request, response) => {
+    if (request.url !== '/hang') response.writeHead(500).end();
+  });
+  const file = await writeMonitors([
+    { id: 'broken', url, retries: 0 },
+    { id: 'slow', url: `${url}/hang`, interval: '5m', timeout: '1m' },
+  ]);
+  const main = join(import.meta.dirname, '../../../src/main.ts');
+  const args = ['check', '-f', file, '--local', '--report', `junit=${file}.xml`];
+  const child = spawn(process.execPath, [main, ...args], { env: {} });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  await once(child.stdout, 'data');
+  child.kill('SIGTERM');
+  expect(await once(child, 'exit')).toEqual([143, null]);
+  expect(await readFile(`${file}.xml`, 'utf8')).toContain('tests="2" failures="1" errors="1"');
+}, 60_000);
 
 describe('--wait', () => {
   test('outlasts a preview that starts, and changes nothing there meanwhile', async () => {

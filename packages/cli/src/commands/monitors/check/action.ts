@@ -16,8 +16,9 @@ import { parseBaseUrls, rebase } from './suite/base-url.ts';
 import { findExitCode, type Outcome } from './suite/outcome.ts';
 import { SuiteOutput } from './suite/output.ts';
 import { listTargets, type Checker, type PlannedCheck, type Suite } from './suite/plan.ts';
-import { notRun, runAll, runOnce } from './suite/run.ts';
+import { notRun, runAll, runCheck } from './suite/run.ts';
 import { listIds, selectSuite } from './suite/select.ts';
+import { stopOnSignal } from './suite/stop.ts';
 import { waitForSites } from './suite/wait.ts';
 import { regionFiltersFrom, targetFrom } from './target.ts';
 import { reportError } from '../../../platform/output/report-error.ts';
@@ -47,11 +48,12 @@ export async function runCheckCommand(
   const waitMs = options.wait === undefined ? null : parseDuration(options.wait, '--wait');
   await clearReports(reports);
   const { suite, awaited } = await planSuite(words, options, context);
-  const checker =
+  const opened =
     options.local === true
       ? (await import('./local.ts')).openLocal(settings)
       : await openRemote(options, regionFiltersFrom(options.from), context);
-  await using _closing = { [Symbol.asyncDispose]: async () => checker.close?.() };
+  await using _closing = { [Symbol.asyncDispose]: async () => opened.close?.() };
+  using checker = stopOnSignal(opened);
   const output = new SuiteOutput(context, checker, {
     ...options,
     isTaken: reports.some(takesOutput),
@@ -82,7 +84,7 @@ async function runChecks(
 ): Promise<Outcome[]> {
   const [first, second] = checks;
   if (first !== undefined && second === undefined)
-    return [await saveScreenshots(await runOnce(first, checker, output.follow(first)), folder)];
+    return [await saveScreenshots(await runCheck(first, checker, output.follow(first)), folder)];
   return runAll(checks, checker, (outcome) => {
     output.add(outcome);
     return saveScreenshots(outcome, folder);

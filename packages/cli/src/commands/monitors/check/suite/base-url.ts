@@ -68,11 +68,15 @@ export function rebase(
 ): Rebased {
   const origins = new Map(written.map((one) => [one, listOrigins(one.body)]));
   const moves = planMoves(origins, bases);
+  const previews = new Set(moves.values().map(({ origin }) => origin));
+  const replaced = new Set(moves.keys()).difference(previews);
   const moved = new Map<PlannedCheck, PlannedCheck>();
   const exposed: PlannedCheck[] = [];
   for (const [one, own] of origins) {
     if (!own.some((origin) => moves.has(origin))) continue;
-    moved.set(one, { ...one, body: moveValue(one.body, moves) as CheckInput });
+    const body = moveValue(one.body, moves) as CheckInput;
+    const firstUrl = listTargets(body).find((url) => previews.has(URL.parse(url)?.origin ?? ''));
+    moved.set(one, { ...one, body, preview: { replaced, firstUrl } });
     // A secret's session flows on to later steps, so one at any step counts.
     const leaves = own.some((origin) => (moves.get(origin)?.origin ?? origin) !== origin);
     if (leaves && Object.keys(completeCheck(one.body).secrets).length > 0) exposed.push(one);

@@ -20,6 +20,13 @@ export interface SuiteMonitor {
 
 export interface PlannedCheck extends SuiteMonitor {
   readonly body: CheckInput;
+  /** Set if `--base-url` has moved the check. */
+  readonly preview?: {
+    /** The origins that the check must not be redirected back to. */
+    readonly replaced: ReadonlySet<string>;
+    /** The first address that it opens at a base URL. */
+    readonly firstUrl: string | undefined;
+  };
 }
 
 export interface Suite {
@@ -41,6 +48,15 @@ export interface Checker {
 export function completeCheck(body: CheckInput): ReturnType<typeof validateMonitor> {
   const input = { ...body, id: ONE_OFF, name: 'One-off check', interval: '1d' };
   return validateMonitor(monitorInputParser.parse(input, 'the check'), {});
+}
+
+/** A check that only fetches a page, from the same regions. */
+export function fetchOnly(check: PlannedCheck, url: string): PlannedCheck {
+  const { regions, timeout } = check.body;
+  return {
+    ...check,
+    body: { url, retries: 0, ...(regions && { regions }), ...(timeout && { timeout }) },
+  };
 }
 
 /** The URLs that a check opens, in order, or else its target. */

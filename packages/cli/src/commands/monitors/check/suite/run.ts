@@ -8,6 +8,7 @@ import {
 } from '@trustmonitor/protocol';
 import { exitCodeOfError, type Outcome } from './outcome.ts';
 import { listTargets, type Checker, type PlannedCheck } from './plan.ts';
+import { findRedirectError, isRedirected, planPreflight } from './redirected.ts';
 import { HostThrottle } from './throttle.ts';
 
 /** The default of a server's limit `checks-per-token`. */
@@ -21,6 +22,17 @@ export const notRun = (check: PlannedCheck, error: TrustMonitorError): Outcome =
   screenshots: [],
 });
 
+export async function runCheck(
+  check: PlannedCheck,
+  checker: Checker,
+  onEvent?: (event: CheckEvent) => Promise<void>,
+): Promise<Outcome> {
+  const preflight = planPreflight(check);
+  const before = preflight && (await runOnce(preflight, checker));
+  if (before !== undefined && isRedirected(before)) return { ...before, check, events: [] };
+  return runOnce(check, checker, onEvent);
+}
+
 export async function runOnce(
   check: PlannedCheck,
   checker: Checker,
@@ -29,6 +41,8 @@ export async function runOnce(
   const [events, startedAt]: [CheckEvent[], number] = [[], performance.now()];
   try {
     for await (const event of checker.check(check.body)) {
+      const error = event.type === 'check.verdict' ? findRedirectError(check, events) : undefined;
+      if (error !== undefined) return notRun(check, error);
       events.push(event);
       await onEvent?.(event);
       if (event.type !== 'check.verdict') continue;
@@ -64,7 +78,7 @@ export async function runAll(
     for (const [i, check] of queue) {
       const throttle = hosts.getOrInsertComputed(readHost(check), () => new HostThrottle());
       const outcome = await throttle.run(async () =>
-        fatal === undefined ? runOnce(check, checker) : notRun(check, fatal),
+        fatal === undefined ? runCheck(check, checker) : notRun(check, fatal),
       );
       fatal ??= findFatalError(outcome);
       outcomes[i] = await finish(outcome);

@@ -3,12 +3,15 @@ import type { Context } from '@trustmonitor/cli-base/context';
 import { loadOrReport } from '@trustmonitor/cli-base/monitors-file/send';
 import {
   checkKindOf,
+  isSelected,
   MONITOR_KIND,
+  nearest,
   testRunOf,
   TrustMonitorError,
   type MonitorInput,
   type Selectable,
 } from '@trustmonitor/protocol';
+import { readCondition } from '../../../../platform/input/labels.ts';
 import type { EnvFileOption } from '../../../../platform/input/options.ts';
 import { buildMatcher, type SelectorOptions } from '../../../../platform/input/selector.ts';
 import { suggestNamed } from '../../../../platform/names/match.ts';
@@ -16,6 +19,7 @@ import type { Suite, SuiteMonitor } from './plan.ts';
 
 interface Selection extends SelectorOptions, EnvFileOption {
   readonly file: readonly string[];
+  readonly baseUrl: readonly string[];
 }
 
 type Listed = Omit<SuiteMonitor, 'place'>;
@@ -28,9 +32,11 @@ export async function selectSuite(
 ): Promise<Suite> {
   const matches = buildMatcher(options);
   const [all, selected, skipped]: [Listed[], Listed[], Suite['skipped'][number][]] = [[], [], []];
+  const monitors: Selectable[] = [];
   const select = (one: Selectable, input: MonitorInput): boolean => {
     const listed = { id: one.id, name: one.name ?? one.id, group: one.group ?? null };
     all.push(listed);
+    monitors.push(one);
     const isNamed = names.some((name) => isCalled(listed, name));
     if (!matches(one) || (names.length > 0 && !isNamed)) return false;
     const reason = findReasonToSkip(input, isNamed);
@@ -38,7 +44,12 @@ export async function selectSuite(
     else skipped.push({ ...listed, reason });
     return reason === null;
   };
-  const { body, origin } = await loadOrReport(options.file, context, { ...options, select });
+  const { body, origin } = await loadOrReport(options.file, context, {
+    ...options,
+    select,
+    // A CI job's environment may hold production's secrets, which a preview must not get in place of its own.
+    prefersEnvFile: options.baseUrl.length > 0,
+  });
   const where = options.file.join(', ');
   const unknown = names.find((name) => !all.some((one) => isCalled(one, name)));
   if (unknown !== undefined) {
@@ -47,6 +58,7 @@ export async function selectSuite(
       hint: `name one of them: ${listIds(all)}`,
     });
   }
+  refuseTypos(options, monitors, where);
   const placed = origin.sections.get(MONITOR_KIND) ?? [];
   if (selected.length === 0) throw nothingToCheck(where, all, skipped);
   const checks = body.monitors.map((monitor, i) => {
@@ -59,6 +71,37 @@ export async function selectSuite(
     };
   });
   return { checks, skipped };
+}
+
+/** Beside a selector that matches, a mistyped one would silently change what is tested. */
+function refuseTypos(options: SelectorOptions, all: readonly Selectable[], where: string): void {
+  const refuse = (flag: string, text: string, known: readonly string[], meant?: string) => {
+    const suggestion = meant === undefined ? '' : `; did you mean ${meant}?`;
+    const ids = listIds([...new Set(known)].map((id) => ({ id })));
+    return new TrustMonitorError(
+      'input.malformed',
+      `no monitor in ${where} matches ${flag} ${text}${suggestion}`,
+      {
+        hint: ids === '' ? `leave out ${flag}` : `select among these: ${ids}`,
+      },
+    );
+  };
+  const [ids, groups] = [all.map(({ id }) => id), all.flatMap(({ group }) => group ?? [])];
+  for (const text of options.monitor) {
+    if (!all.some((one) => isSelected(one, { monitors: [text] })))
+      throw refuse('--monitor', text, ids, nearest(text, ids));
+  }
+  for (const text of options.group) {
+    if (!all.some((one) => isSelected(one, { groups: [text] })))
+      throw refuse('--group', text, groups, nearest(text, groups));
+  }
+  const labels = [...new Set(all.flatMap((one) => Object.keys(one.labels)))];
+  for (const { name, isNegated } of options.label.map(readCondition)) {
+    if (labels.includes(name)) continue;
+    const meant = nearest(name, labels);
+    // `preview!=skip` is right before any monitor has that label.
+    if (!isNegated || meant !== undefined) throw refuse('--label', name, labels, meant);
+  }
 }
 
 const isCalled = ({ id, name }: Listed, text: string): boolean => id === text || name === text;

@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration, mayRepeat, TrustMonitorError, type Result } from '@trustmonitor/protocol';
 import { listProblems, listVotes, readStatus } from './outcome.ts';
-import { completeCheck, listTargets, type Checker, type PlannedCheck } from './plan.ts';
+import { completeCheck, fetchOnly, listTargets, type Checker, type PlannedCheck } from './plan.ts';
+import { isRedirected } from './redirected.ts';
 import { runOnce } from './run.ts';
 
 const PAUSE_MS = 1_000;
@@ -39,10 +40,14 @@ async function waitForSite(
   // The list grows by each try that must be repeated.
   for (const next of tries) {
     const outcome = await runOnce(next, checker);
-    if (typeof outcome.verdict !== 'string') return outcome.verdict;
+    // A wildcard host may redirect to production until the preview is deployed.
+    if (typeof outcome.verdict !== 'string' && !isRedirected(outcome)) return outcome.verdict;
     const results = listVotes(outcome).map(({ result }) => result);
     if (isWaitOver(results)) return null;
-    const seen = listProblems(outcome)[0] ?? outcome.verdict;
+    const seen =
+      typeof outcome.verdict === 'string'
+        ? (listProblems(outcome)[0] ?? outcome.verdict)
+        : outcome.verdict.message;
     if (performance.now() >= endsAt) {
       // A 404 is no fault if the monitor expects it, or would have sent another request.
       const mayBeUp = readStatus(outcome) === 'passed' || !checks.includes(next);
@@ -69,9 +74,8 @@ function listHarmless(site: string, checks: readonly PlannedCheck[]): PlannedChe
   if (harmless.length > 0) return harmless;
   if (!/^https?:/.test(site)) return [...checks];
   return checks.flatMap((one) => {
-    const { regions } = one.body;
     const [first = site] = listTargets(one.body);
-    return [first, site].map((url) => ({ ...one, body: { url, ...(regions && { regions }) } }));
+    return [first, site].map((url) => fetchOnly(one, url));
   });
 }
 
