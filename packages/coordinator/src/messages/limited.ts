@@ -4,6 +4,7 @@
  * there is no link. Pure.
  */
 import { failureWords, formatTimestamp } from '@trustmonitor/protocol';
+import { withoutPrivateHosts } from './private-hosts.ts';
 import { fitOthers } from './withheld.ts';
 import { isFlapping, type FlappingMessage } from './kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from './kinds/incident.ts';
@@ -17,6 +18,11 @@ type Sees = (monitor: string) => boolean;
 
 /** Null unless it is the beginning, a change or the end of an outage of the channel's monitors. */
 export function limitAlert(message: AlertMessage, sees: Sees): AlertMessage | null {
+  const limited = limitFields(message, sees);
+  return limited && withoutPrivateHosts(limited);
+}
+
+function limitFields(message: AlertMessage, sees: Sees): AlertMessage | null {
   if (/\.(?:acknowledged|escalated|reminder)$/.test(message.type)) return null;
   if ('topic' in message) return limitUnrecorded(message, sees);
   if (!(isIncident(message) || isFlapping(message) || isWarning(message))) return null;
