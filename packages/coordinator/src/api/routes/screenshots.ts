@@ -1,7 +1,7 @@
 /** The screenshots and page logs of an incident: for its team, and by choice for the readers of its proof. */
 import { checkKindOf, CaptureList, Sha256Hex, Strict, Uuid7 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectProofLink } from '../../alerting/incidents/proof-links-table.ts';
+import { findOpenLink } from '../../publishing/reports/other-clients.ts';
 import { ofOwner } from '../http/access/teams.ts';
 import { PUBLIC_PAGE, secured } from '../http/browser.ts';
 import type { ApiContext, Router } from '../http/context.ts';
@@ -16,7 +16,7 @@ const JPEG = 'image/jpeg';
 
 const teams = ofOwner('incident', async (db, id) => (await selectIncident(db, id))?.monitor);
 
-export function captureRoutes(app: Router, { database }: ApiContext): void {
+export function captureRoutes(app: Router, { database, clock }: ApiContext): void {
   const api = endpoints(app, 'incidents');
 
   api.get('/v1/incidents/:id/captures', {
@@ -53,7 +53,7 @@ export function captureRoutes(app: Router, { database }: ApiContext): void {
   // The monitor's present setting decides, so that changing it withdraws the pictures.
   const options = { ...PUBLIC_PAGE, schema: { hide: true, params: Path } };
   app.get('/proof/:id/screenshots', options, async ({ params: { id } }, reply) => {
-    found(await selectProofLink(database, id), 'evidence at this address');
+    found(await findOpenLink(database, id, clock()), 'evidence at this address');
     const incident = await selectIncident(database, id);
     const check = (await selectMonitor(database, incident?.monitor ?? ''))?.definition.check;
     const isPublic =

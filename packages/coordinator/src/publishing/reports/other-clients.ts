@@ -11,6 +11,7 @@ import {
   uuid7Time,
   type Uuid7,
 } from '@trustmonitor/protocol';
+import { selectProofLink, type ProofLink } from '../../alerting/incidents/proof-links-table.ts';
 import { selectOccurrencesWithin } from '../../history/maintenance/occurrences-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
@@ -35,6 +36,10 @@ const REASONS = {
   move: {
     why: 'it belonged to another client for some of that time',
     hint: 'The report of its client covers only its time there. Or choose a period that begins after the move.',
+  },
+  handover: {
+    why: 'it moved to another client during the outage',
+    hint: 'Share the report of either client, which covers only its time there.',
   },
   maintenance: {
     why: 'its maintenance was announced together with that of another client',
@@ -158,12 +163,40 @@ export function refuseShared(what: string, reason: Reason): TrustMonitorError {
   });
 }
 
-/** For a link or a PDF, which are made to be passed on. Throws `evidence.withheld`. */
-export async function requireShareable(db: Queryable, id: Uuid7, nowMs: number): Promise<void> {
+/** The refusal to pass an incident's evidence on, or null. An open incident can still get one. */
+async function findRefusal(
+  db: Queryable,
+  id: Uuid7,
+  nowMs: number,
+): Promise<TrustMonitorError | null> {
   const incident = await selectIncident(db, id);
-  if (incident === null) return;
+  if (incident === null) return null;
   const { monitor, openedAtMs, resolvedAtMs } = incident;
   const span = { fromMs: openedAtMs, toMs: (resolvedAtMs ?? nowMs) + 1 };
-  if ((await findSharedSpans(db, [monitor], span)).length > 0)
-    throw refuseShared(`the evidence of ${monitor}`, 'member');
+  const what = `the evidence of ${monitor}`;
+  if ((await findSharedSpans(db, [monitor], span)).length > 0) return refuseShared(what, 'member');
+  const tenures = await Tenures.readMoved(db, [monitor]);
+  const during = tenures
+    .list(monitor)
+    .filter(({ fromMs, toMs }) => toMs > openedAtMs && fromMs <= (resolvedAtMs ?? Infinity));
+  const isHandedOver = during.some((own) =>
+    during.some((other) => isOfOtherClient(tenures, own, other)),
+  );
+  return isHandedOver ? refuseShared(what, 'handover') : null;
+}
+
+/** For a link or a PDF, which are made to be passed on. Throws `evidence.withheld`. */
+export async function requireShareable(db: Queryable, id: Uuid7, nowMs: number): Promise<void> {
+  const refusal = await findRefusal(db, id, nowMs);
+  if (refusal !== null) throw refusal;
+}
+
+/** The link that visitors may open. They are not told why one has ended, because the reason is another client. */
+export async function findOpenLink(
+  db: Queryable,
+  id: Uuid7,
+  nowMs: number,
+): Promise<ProofLink | null> {
+  const link = await selectProofLink(db, id);
+  return link !== null && (await findRefusal(db, id, nowMs)) === null ? link : null;
 }

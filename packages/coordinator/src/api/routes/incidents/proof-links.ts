@@ -5,7 +5,6 @@
 import { readProofPage } from '@trustmonitor/evidence/node';
 import { ProofLinkResource, Strict, Uuid7 } from '@trustmonitor/protocol';
 import { bundleOf } from '../../../history/evidence/evidence.ts';
-import { selectProofLink } from '../../../alerting/incidents/proof-links-table.ts';
 import { placeNamed } from '../../../fleet/regions/places.ts';
 import { selectRegionLocations } from '../../../fleet/regions/region-locations-table.ts';
 import { aboutIncident } from '../../../publishing/status-pages/about-proof.ts';
@@ -18,7 +17,7 @@ import { showProofLink } from './show.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, sendStandalonePage } from '../../http/browser.ts';
 import { ofIncident } from './limits.ts';
-import { requireShareable } from '../../../publishing/reports/other-clients.ts';
+import { findOpenLink, requireShareable } from '../../../publishing/reports/other-clients.ts';
 
 const Path = Strict({ id: Uuid7 });
 
@@ -53,15 +52,14 @@ export function proofLinkRoutes(app: Router, context: ApiContext): void {
 function publicRoutes(app: Router, { database, keyRings, clock }: ApiContext): void {
   const options = { ...PUBLIC_PAGE, schema: { hide: true, params: Path } };
   const requireShared = async (id: Uuid7) =>
-    found(await selectProofLink(database, id), 'evidence at this address');
+    found(await findOpenLink(database, id, clock()), 'evidence at this address');
 
   app.get('/proof/:id', options, async ({ params: { id } }, reply) => {
-    const isShared = (await selectProofLink(database, id)) !== null;
+    const isShared = (await findOpenLink(database, id, clock())) !== null;
     return sendStandalonePage(reply.status(isShared ? 200 : 404), await readProofPage());
   });
   app.get('/proof/:id/evidence', options, async ({ params: { id } }, reply) => {
     await requireShared(id);
-    await requireShareable(database, id, clock());
     const bundle = await bundleOf(database, id, keyRings);
     if (bundle === null) throw await noEvidence(database, id);
     return reply
