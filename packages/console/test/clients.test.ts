@@ -1,7 +1,8 @@
-/** The plan of a client's set-up. */
+/** The plan of a client's set-up, and the order of clients. */
 import type { ClientResource } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { planSetUp, type SetUp } from '../src/clients/set-up-plan.ts';
+import { byName } from '../src/model/monitor-filter-and-sort.ts';
 
 const VALUES: SetUp = {
   chosen: ['channel', 'page', 'report'],
@@ -34,4 +35,9 @@ test('the plan has neither a client that exists, nor a part that is not chosen',
   const plan = planSetUp({ client }, { ...VALUES, chosen: ['page'] }, TAKEN);
   expect(Object.keys(plan)).toEqual(['owner', 'monitors', 'statusPages']);
   expect(plan.statusPages).toMatchObject([{ client: 'bakery', groups: [{ select: {} }] }]);
+});
+
+test('numbers in names are sorted by their value', () => {
+  const clients = ['Shop 10', 'bakery', 'Shop 5'].map((name) => ({ name }));
+  expect(clients.toSorted(byName).map(({ name }) => name)).toEqual(['bakery', 'Shop 5', 'Shop 10']);
 });

@@ -3,6 +3,7 @@ import { IMPORT_OWNER, type ClientResource, type MonitorUptime } from '@trustmon
 import { useState } from 'react';
 import { useClients } from '../parts/use-clients.ts';
 import { useMonitorList } from '../api/overview.ts';
+import { byName } from '../model/monitor-filter-and-sort.ts';
 import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
@@ -44,16 +45,14 @@ export function ClientsPage() {
       {clients.data !== null && clients.data.length > 0 && list.data !== null && (
         <Section title="Your clients">
           <ul className="rows">
-            {clients.data
-              .toSorted((a, b) => a.name.localeCompare(b.name))
-              .map((one) => (
-                <Row
-                  key={one.id}
-                  client={one}
-                  members={members.get(one.id) ?? []}
-                  isStale={list.error !== null}
-                />
-              ))}
+            {clients.data.toSorted(byName).map((one) => (
+              <Row
+                key={one.id}
+                client={one}
+                members={members.get(one.id) ?? []}
+                isStale={list.error !== null}
+              />
+            ))}
           </ul>
         </Section>
       )}

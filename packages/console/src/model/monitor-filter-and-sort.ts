@@ -17,11 +17,13 @@ export function stateOf({ enabled, shown, planned }: MonitorResource): ShownStat
 }
 
 const ALPHABET = new Intl.Collator('en', { numeric: true });
+export const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
+  ALPHABET.compare(a.name, b.name);
 const rankOf = (listed: Listed): number => SHOWN_STATES.indexOf(shownState(listed));
 
 /** The worst first, then by name. */
 export function inOrder<T extends Listed>(monitors: readonly T[]): T[] {
-  return monitors.toSorted((a, b) => rankOf(a) - rankOf(b) || ALPHABET.compare(a.name, b.name));
+  return monitors.toSorted((a, b) => rankOf(a) - rankOf(b) || byName(a, b));
 }
 
 export function countStates(
