@@ -166,8 +166,11 @@ function printNextSteps(
   terminal.say(`Exported ${plural(monitors.length, 'monitor')}.`);
   printSecretNames('Set these', secrets, terminal);
   const channels = [document['channels'] ?? []].flat();
-  if (channels.some((channel) => at(channel, ['type']) === 'webhook')) {
-    terminal.say('Anyone who knows the URL of a webhook can post to it: keep the file private.');
+  const pages = [document['statusPages'] ?? []].flat();
+  if (pages.some((page) => at(page, ['linkKey']) !== undefined)) {
+    terminal.say(
+      'Anyone who knows the linkKey of an unlisted page can open it: keep the file private.',
+    );
   }
   if (channels.length > 0 || PERSONAL_CHANNEL_KIND.section in document) {
     terminal.say(

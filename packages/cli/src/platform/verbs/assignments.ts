@@ -84,6 +84,7 @@ function noField(path: Assignment['path'], key: string, parent: SchemaNode): Tru
 }
 
 function readValue(text: string, field: SchemaNode, name: string): unknown {
+  if (name === 'client' && text === 'null') return null;
   const branches = branchesOf(field);
   // A request's body may be JSON, and stays text.
   const isFreeText = branches.some(

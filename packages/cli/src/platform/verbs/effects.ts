@@ -1,6 +1,13 @@
 /** What `apply` would say of a change, beyond the warnings in the answer to its write. */
 import { at, describePublished } from '@trustmonitor/import/monitors-file';
-import { IMPORT_OWNER, RESOURCE_KINDS, type DescribedKind } from '@trustmonitor/protocol';
+import {
+  CLIENT_KIND,
+  IMPORT_OWNER,
+  MONITOR_KIND,
+  RESOURCE_KINDS,
+  STATUS_PAGE_KIND,
+  type DescribedKind,
+} from '@trustmonitor/protocol';
 import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { printable } from '@trustmonitor/cli-base/output/printable';
 import { renderReplay } from '../output/replay.ts';
@@ -22,6 +29,19 @@ export async function foreseeEdit(
     ...warnOfOwner(kind, id, change?.previousOwner),
   ].map(printable);
   return plan?.replay === undefined ? notes : [renderReplay(plan.replay), ...notes];
+}
+
+/** What a new resource makes public. Never throws. */
+export async function foreseeAddition(
+  api: ApiClient,
+  kind: DescribedKind,
+  fields: Fields,
+): Promise<string[]> {
+  if (![MONITOR_KIND, STATUS_PAGE_KIND, CLIENT_KIND].some(({ path }) => path === kind.path))
+    return [];
+  const plan = await planOne(api, kind, fields);
+  const notes = kind.path === STATUS_PAGE_KIND.path ? (plan?.pagingNotes ?? []) : [];
+  return [...(plan?.published ?? []).map(describePublished), ...notes].map(printable);
 }
 
 /** Whose file would undo a deletion or a pause. Never throws. */

@@ -33,7 +33,7 @@ import {
   type VerbOptions,
   type View,
 } from './view.ts';
-import { foreseeEdit, foreseeUndoing } from './effects.ts';
+import { foreseeAddition, foreseeEdit, foreseeUndoing } from './effects.ts';
 
 interface Line {
   readonly words: readonly string[];
@@ -54,6 +54,7 @@ export const add = advising('add', async (view, line, context) => {
   const request = kind.isSingle
     ? ({ method: 'PUT', path: pathOf(kind, first), isNew: true } as const)
     : ({ method: 'POST', path: kind.path } as const);
+  const notes = await foreseeAddition(api, kind, body);
   const added = await api
     .described({ ...request, body, query: queryOf(options) }, view.answers?.write ?? kind.shown)
     .catch((error: unknown) => {
@@ -65,6 +66,7 @@ export const add = advising('add', async (view, line, context) => {
   else if (options.json === true) terminal.json(added);
   else terminal.print(`${options.dryRun === true ? 'Would add' : 'Added'} ${nameOf(kind, id)}.`);
   await view.warn?.(added, { ...context, api, options, id });
+  for (const note of notes) terminal.say(note);
   if (options.dryRun === true) terminal.say(DRY);
 });
 
@@ -113,7 +115,9 @@ const editOne = advising('edit', async (view, { words, options }, context) => {
   const wanted = withAssigned(before, assignments);
   const body = toMergePatch(listDifferences(before, view.complete?.(wanted) ?? wanted));
   const request = { method: 'PATCH', path, body, ifMatch, query: queryOf(options) } as const;
-  const notes = await foreseeEdit(api, kind, id, wanted, { replays: options.dryRun === true });
+  // A plan without `client` would keep the client.
+  const planned = body['client'] === null ? { ...wanted, client: null } : wanted;
+  const notes = await foreseeEdit(api, kind, id, planned, { replays: options.dryRun === true });
   const edited = await api.described(request, answers?.write ?? kind.shown).catch(adviseAgain);
 
   const changes = listChanges(kind, stored, edited, assignments);

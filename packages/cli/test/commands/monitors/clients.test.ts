@@ -122,3 +122,31 @@ test('it refuses a group that does not exist, and what a file owns unless asked'
   await remove('Filed', '--delete-monitors', '--include-owned');
   expect(await listIds('monitors')).not.toContain('filed');
 });
+
+const say = async (line: string) => (await tm(line.split(' '), { env })).stderr;
+
+test('`add` and `edit` say what a client’s page publishes, and what it leaves out', async () => {
+  for (const id of ['mill', 'forge']) {
+    await say(`clients add ${id} --group ${id}`);
+    await network.watch(`${id}-site`, { group: id, alerts: [] });
+  }
+  const page = 'title=Mill client=mill listed=false groups.0.name=All groups.0.select.monitors';
+  const picked = await say(`status-pages add picked ${page}=mill-site,forge-site`);
+  expect(picked).toContain('Goes public on the status page picked: mill-site.');
+  expect(picked).toContain(
+    'The status page picked belongs to the client mill, so it leaves out forge-site.',
+  );
+  expect(await say(`status-pages add mill ${page}=*`)).not.toContain('leaves out');
+  expect(await say('monitors add https://mill.example id=shop group=mill --dry-run')).toContain(
+    'Goes public on the status page mill: shop.',
+  );
+  for (const none of ['client=', 'client=null'])
+    expect(await say(`status-pages edit picked ${none} --dry-run`)).toContain(
+      'Goes public on the status page picked: forge-site.',
+    );
+  expect(await say('channels edit bakery client=mill --dry-run')).toContain(
+    'The channel bakery belongs to the client mill, so it leaves out bakery-site.',
+  );
+  expect(await say('clients delete mill')).toContain('still has the status page mill');
+  expect(await say('export --all')).toContain('the linkKey of an unlisted page');
+});

@@ -43,6 +43,8 @@ test('pages are listed and written', async () => {
     method: 'POST',
     url: '/v1/status-pages',
   });
+  // This server's answer is no plan, which does not stop the write.
+  expect(asked[1]?.url).toContain('/v1/plan');
 });
 
 test('a numeric title stays text', async () => {

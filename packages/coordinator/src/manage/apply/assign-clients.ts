@@ -13,11 +13,13 @@ import {
 } from '@trustmonitor/protocol';
 import {
   describeOutlet,
+  nameKey,
   readAssignment,
   withOwner,
   type Assignment,
 } from '../../platform/clients/index.ts';
 import { differenceOf, type Applying, type Section } from '../../platform/resources/index.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { OutletKey } from '../../platform/store/outlets-table.ts';
 import type { TeamMonitor } from '../../platform/store/selectable-table.ts';
@@ -85,3 +87,11 @@ export const listImplied = ({ implied }: Assignment): ResourceChange[] =>
     previousOwner: null,
     fields: differenceOf(CLIENT_KIND, before && { definition: before }, { definition: after }),
   }));
+
+export const noteLeftOut = (assignment: Assignment): string[] =>
+  assignment
+    .listLeftOut()
+    .map(
+      ({ key, client, monitors }) =>
+        `The ${nameKey(key)} belongs to the client ${client}, so it leaves out ${listSome(monitors)}.`,
+    );

@@ -62,7 +62,7 @@ import { SOURCES } from '../../alerting/sources/resource.ts';
 import { withNamesakeIds } from '../monitors/namesake-ids.ts';
 import type { Review } from '../references/review.ts';
 import { CLIENTS, storeAssignment, type Assignment } from '../../platform/clients/index.ts';
-import { assignClients, listImplied } from './assign-clients.ts';
+import { assignClients, listImplied, noteLeftOut } from './assign-clients.ts';
 import { foreseeEmptyLimits, foreseeGaps, foreseePaging, type Planned } from './foresee.ts';
 import { foreseeLargeSlas } from './large-slas.ts';
 import { foreseePageFaults } from './page-notes.ts';
@@ -194,6 +194,7 @@ export class Plan {
     return [
       ...(await foreseePaging(db, planned)),
       ...(await foreseeEmptyLimits(db, planned)),
+      ...(this.#assignment === null ? [] : noteLeftOut(this.#assignment)),
       ...(await foreseeLargeSlas(db, planned)),
       ...(await foreseePageFaults(db, planned)),
       ...noteWordings(planned),

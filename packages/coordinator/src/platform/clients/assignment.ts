@@ -24,6 +24,7 @@ import {
   hasRule,
   isForClient,
   isPicked,
+  nameKey,
   nameRule,
   refuseUnknown,
   type Rule,
@@ -101,6 +102,18 @@ export class Assignment {
     for (const one of this.#monitorsAfter) this.monitors.set(one.id, this.#findForMonitor(one));
     for (const one of this.#outletsAfter) this.outlets.set(one.key, this.#findForOutlet(one));
     if (change.isFile) for (const client of stored.clients) this.#requireClear(client);
+  }
+
+  /** The monitors that a client's written outlet names by id, group or label, and does not show. */
+  listLeftOut(): { key: OutletKey; client: string; monitors: string[] }[] {
+    return this.#change.outlets.flatMap((outlet) => {
+      const client = this.outlets.get(outlet.key) ?? null;
+      if (client === null || !(isPicked(outlet) || findRule(outlet.selectors))) return [];
+      const monitors = this.#listSelected(outlet)
+        .filter((one) => this.monitors.get(one.id) !== client && this.#change.mayWrite(one))
+        .map(({ id }) => id);
+      return monitors.length === 0 ? [] : { key: outlet.key, client, monitors };
+    });
   }
 
   #imply(before: Client | null, after: Client): void {
@@ -226,7 +239,7 @@ export class Assignment {
     const client = this.#chooseForOutlet(outlet);
     if (client === null || !('where' in outlet) || !this.#change.pruned.has(`client/${client}`))
       return client;
-    const message = `${outlet.key} belongs to the client ${client}, which the file deletes`;
+    const message = `the ${nameKey(outlet.key)} belongs to the client ${client}, which the file deletes`;
     throw invalidInput(
       outlet.where,
       message,
@@ -262,7 +275,7 @@ export class Assignment {
     if (rule === undefined || isDeepStrictEqual(rule, before)) return;
     const owners = new Set(this.#listMatching(rule).map(({ id }) => this.monitors.get(id)));
     if (owners.size === 0 || owners.has(client)) return;
-    const message = `${outlet.key} belongs to the client ${client}, which has no monitor in ${nameRule(rule)}`;
+    const message = `the ${nameKey(outlet.key)} belongs to the client ${client}, which has no monitor in ${nameRule(rule)}`;
     const hint = `Write client: ${this.#findByRule(rule)?.id ?? null} to show those monitors.`;
     throw invalidInput(outlet.where, message, hint);
   }
@@ -282,7 +295,7 @@ export class Assignment {
     if (exposed === undefined) return false;
     throw invalidInput(
       outlet.where,
-      `${outlet.key} belongs to the client ${client}, and selects monitors that do not, such as ${exposed.id}`,
+      `the ${nameKey(outlet.key)} belongs to the client ${client}, and selects monitors that do not, such as ${exposed.id}`,
       `Write client: ${client} to leave them out, or client: null to show them.`,
     );
   }

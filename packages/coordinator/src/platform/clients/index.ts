@@ -6,7 +6,7 @@ export type { Assignment } from './assignment.ts';
 export { assignEarlierWrites } from './earlier-writes.ts';
 export { findClientOfGroup, requireAnyClient, requireClient } from './find.ts';
 export { CLIENTS } from './resource.ts';
-export { withOwner } from './rules.ts';
+export { nameKey, withOwner } from './rules.ts';
 export {
   assignMonitors,
   assignOutlet,

@@ -23,8 +23,23 @@ import {
   type StoredClient,
 } from '../store/clients-table.ts';
 import { endGroup } from '../store/tenures/index.ts';
-import { hasRule } from './rules.ts';
+import { hasRule, nameKey } from './rules.ts';
 import { writeClient } from './store.ts';
+
+/** Labels can divide a group between clients. */
+const listWholeGroups = (selector: Client['selector']): readonly string[] =>
+  selector?.labels === undefined ? (selector?.groups ?? []) : [];
+
+/** No monitor could be added to a group that two clients select. */
+function describeSharedGroup(selector: Client['selector'], others: readonly Client[]) {
+  const own = listWholeGroups(selector);
+  for (const other of others) {
+    const group = listWholeGroups(other.selector).find((one) => own.includes(one));
+    if (group !== undefined)
+      return `the group ${group} belongs to the client ${other.id}. Take it out of that client's selector first.`;
+  }
+  return undefined;
+}
 
 export const CLIENTS: Resource<ClientInput, Client, StoredClient> = {
   kind: CLIENT_KIND,
@@ -46,10 +61,12 @@ export const CLIENTS: Resource<ClientInput, Client, StoredClient> = {
     const stored = (await selectClients(db)).map(({ definition }) => definition);
     const others = stored.filter(({ id }) => !ids.includes(id));
     return items.flatMap(({ selector }, i): FieldError[] => {
-      const twin = [...others, ...items.slice(0, i)].find((one) => hasRule(one, selector));
-      if (twin === undefined) return [];
-      const detail = `the client ${twin.id} has this selector already. If it is the same client, write id: ${twin.id}.`;
-      return [{ pointer: `/${i}/selector`, detail }];
+      const earlier = [...others, ...items.slice(0, i)];
+      const twin = earlier.find((one) => hasRule(one, selector));
+      const detail = twin
+        ? `the client ${twin.id} has this selector already. If it is the same client, write id: ${twin.id}.`
+        : describeSharedGroup(selector, earlier);
+      return detail === undefined ? [] : [{ pointer: `/${i}/selector`, detail }];
     });
   },
   async requireUnused(db, { pruned }, settles) {
@@ -60,7 +77,9 @@ export const CLIENTS: Resource<ClientInput, Client, StoredClient> = {
         sla: slas,
         channel: channels,
         monitor: monitors,
-      }).flatMap(([kind, ids]) => ids.flatMap((id) => (settles(kind, id) ? [] : `${kind}/${id}`)));
+      }).flatMap(([kind, ids]) =>
+        ids.flatMap((id) => (settles(kind, id) ? [] : `the ${nameKey(`${kind}/${id}`)}`)),
+      );
       if (left.length === 0) continue;
       throw new TrustMonitorError('client.in_use', `${client} still has ${listSome(left)}`, {
         hint: `To remove the client with all that it has, run \`trustmonitor clients remove ${client}\`.`,

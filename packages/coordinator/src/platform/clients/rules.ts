@@ -25,6 +25,10 @@ export function findRule(selectors: readonly Selector[]): Rule | undefined {
 export const hasRule = ({ selector }: Client, rule: Rule | undefined): boolean =>
   rule !== undefined && isDeepStrictEqual(selector, rule);
 
+/** `status_page/shop` reads "status page shop". */
+export const nameKey = (key: string): string =>
+  key.replace(/^sla\//, 'SLA/').replaceAll(/[_/]/g, ' ');
+
 export const nameRule = ({ groups = [], labels = {} }: Rule): string =>
   groups[0] ?? Object.values(labels).join();
 

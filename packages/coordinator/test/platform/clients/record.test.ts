@@ -146,6 +146,45 @@ test('a plan shows the client that a file implies, and a file declares and prune
   expect(await api.monitor('deeds')).not.toHaveProperty('client');
 });
 
+test('a shared link ends when its monitor moves to another client during the outage', async () => {
+  for (const name of ['Mill', 'Forge'])
+    await write('POST', '/v1/clients', { name, selector: { groups: [name] } });
+  await watch('wheel', { group: 'Mill' });
+  const ended = await explainOutage('wheel', 'For the mill.');
+  await network.trigger('wheel', 'down');
+  const { id: open } = await api.incidentOf('wheel', 'open');
+  await network.stored();
+  const visit = (id: string) =>
+    Array.fromAsync(
+      ['', '/about', '/screenshots'],
+      async (path) => (await api.call('GET', `/proof/${id}${path}`)).status,
+    );
+  for (const id of [ended, open]) await write('PUT', `/v1/incidents/${id}/proof-link`);
+  await edit('wheel', { name: 'Still the mill’s', labels: { tier: 'gold' } });
+  expect(await visit(open)).toEqual([200, 200, 200]);
+
+  await edit('wheel', { group: 'Forge', url: 'https://forge.example/' });
+  expect([await visit(ended), await visit(open)]).toEqual([
+    [200, 200, 200],
+    [404, 404, 404],
+  ]);
+  expect((await api.call('GET', `/proof/${open}/evidence`)).status).toBe(404);
+  for (const { text } of [
+    await api.call('PUT', `/v1/incidents/${open}/proof-link`),
+    await settled('GET', `/v1/incidents/${open}/evidence?format=pdf`),
+  ])
+    expect(text).toContain('it moved to another client during the outage');
+});
+
+test('a group has one client, unless labels divide it', async () => {
+  const put = (selector: object) =>
+    api.call('PUT', '/v1/clients/forge', { body: { name: 'Forge', selector } });
+  expect((await put({ groups: ['Forge', 'Mill'] })).text).toContain(
+    'the group Mill belongs to the client mill',
+  );
+  expect((await put({ groups: ['Forge', 'Mill'], labels: { tier: 'gold' } })).status).toBe(200);
+});
+
 test('a page that only its client limits is refused while the previous release runs', async () => {
   await sql.rows(
     `insert into coordinator select (jsonb_populate_record(c, jsonb_build_object(
