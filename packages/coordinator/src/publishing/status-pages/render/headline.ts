@@ -1,9 +1,8 @@
 /** The top of the main page: one headline, and under it the timelines of what is open. */
 import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
-import type { Headline } from '../view/headline.ts';
+import { headlineOf, type Headline } from '../view/headline.ts';
 import { isDeclared, type Story } from '../view/stories.ts';
 import { listComponents, type PageView } from '../view/view.ts';
-import { headlineOf } from '../view/headline.ts';
 import { fill, fillMarkup, timeOf } from '../view/words.ts';
 import {
   affected,
