@@ -43,6 +43,7 @@ test('optional settings have defaults', () => {
     browserMemoryMb: 1_024,
     concurrency: 512,
     containerSockets: [],
+    hiddenFromPlugins: [],
     spoolMaxBytes: 268_435_456,
     loopDelayLimitMs: 250,
     logLevel: 'info',

@@ -15,6 +15,7 @@ const CLOSED_PORT = await closedPort();
 const STACK_URLS = ['127.0.0.1', 'localhost'].map((host) => `http://${host}:${CLOSED_PORT}`);
 const TOKEN = 'tm_secret';
 const region = (name: string) => ({
+  id: name,
   region: name,
   group: `${name}-group`,
   agents: 1,

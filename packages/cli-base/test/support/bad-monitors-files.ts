@@ -19,14 +19,14 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     'text',
     'hello\n',
     [
-      'm.yaml:1:1 must be a map with the keys apiVersion, owner, keepOwners, defaults, regions, channels, personalChannels, rotations, routing, sources, slos, maintenance, statusPages, slas, monitors',
+      'm.yaml:1:1 must be a map with the keys apiVersion, owner, keepOwners, defaults, regions, clients, channels, personalChannels, rotations, routing, sources, slos, maintenance, statusPages, slas, monitors',
     ],
   ],
   [
     'a list',
     '- a\n',
     [
-      'm.yaml:1:1 must be a map with the keys apiVersion, owner, keepOwners, defaults, regions, channels, personalChannels, rotations, routing, sources, slos, maintenance, statusPages, slas, monitors',
+      'm.yaml:1:1 must be a map with the keys apiVersion, owner, keepOwners, defaults, regions, clients, channels, personalChannels, rotations, routing, sources, slos, maintenance, statusPages, slas, monitors',
     ],
   ],
   [
@@ -97,7 +97,7 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     'an unknown section',
     `${SHOP}zzz: []\n`,
     [
-      'm.yaml:5:1 zzz: is not a known field; known here: apiVersion, channels, defaults, keepOwners, maintenance, monitors, owner, personalChannels, regions, rotations, routing, slas, slos, sources, statusPages',
+      'm.yaml:5:1 zzz: is not a known field; known here: apiVersion, channels, clients, defaults, keepOwners, maintenance, monitors, owner, personalChannels, regions, rotations, routing, slas, slos, sources, statusPages',
     ],
   ],
   [
@@ -294,7 +294,7 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     `${SHOP}channels:\n  - id: ops\n    type: slack\n    url: hooks.slack.com/T0\n    routingKey: abc\n`,
     [
       'm.yaml:8:10 channels[0].url: must start with http:// or https://',
-      'm.yaml:9:5 channels[0].routingKey: is not a known field; known here: id, lastResort, mention, only, timezone, type, url, wording',
+      'm.yaml:9:5 channels[0].routingKey: is not a known field; known here: client, id, lastResort, mention, only, timezone, type, url, wording',
     ],
   ],
   [

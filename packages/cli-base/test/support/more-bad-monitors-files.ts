@@ -101,14 +101,14 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, messages: rea
       'monitors as endpoints, as another tool calls them',
       `${HEAD}endpoints:\n  - name: X\n`,
       [
-        'm.yaml:2:1 endpoints: is not a known field; known here: apiVersion, channels, defaults, keepOwners, maintenance, monitors, owner, personalChannels, regions, rotations, routing, slas, slos, sources, statusPages',
+        'm.yaml:2:1 endpoints: is not a known field; known here: apiVersion, channels, clients, defaults, keepOwners, maintenance, monitors, owner, personalChannels, regions, rotations, routing, slas, slos, sources, statusPages',
       ],
     ],
     [
       'the version of another tool',
       'version: 1\nmonitors: []\n',
       [
-        'm.yaml:1:1 version: is not a known field; known here: apiVersion, channels, defaults, keepOwners, maintenance, monitors, owner, personalChannels, regions, rotations, routing, slas, slos, sources, statusPages',
+        'm.yaml:1:1 version: is not a known field; known here: apiVersion, channels, clients, defaults, keepOwners, maintenance, monitors, owner, personalChannels, regions, rotations, routing, slas, slos, sources, statusPages',
         'm.yaml:1:1 apiVersion: is required; write "apiVersion: trustmonitor/v1" first',
       ],
     ],

@@ -110,6 +110,7 @@ test('`api` sends a body, follows pages, and fails with the server’s error', a
   expect(JSON.parse(changed.stdout)).toMatchObject({ id: 'shop', name: 'The shop' });
   const listed = await start(['api', '/v1/monitors?limit=1', '--paginate', '--print', 'id']);
   expect(listed.stdout).toBe('blog\nshed\nshop\n');
+  expect((await start(['api', 'monitors', '--print', 'di'])).stderr).toContain('no field di');
   expect(await start(['api', 'monitors/gone'])).toMatchObject({ code: 3, stdout: '' });
 });
 

@@ -276,7 +276,7 @@ export const STATUS_PAGE_KIND: ResourceKind<StatusPage, typeof StatusPage> = {
   input: StatusPage,
   path: '/v1/status-pages',
   shown: StatusPage,
-  sensitive: ['password'],
+  sensitive: ['password', 'linkKey'],
   exported: (page) => page,
   written: (page) => ({
     ...page,

@@ -47,7 +47,7 @@ export function command({ settings, terminal }: Context): Command {
       }
       const entries = await readEntries(send, request, options.paginate === true);
       if (print === undefined) terminal.json(entries);
-      else for (const entry of entries) terminal.print(printable(showField(entry, print)));
+      else for (const line of listField(entries, print)) terminal.print(printable(line));
     });
 }
 
@@ -88,9 +88,14 @@ async function readEntries(send: Transport, request: ApiRequest, isWhole: boolea
   return entries;
 }
 
-function showField(entry: unknown, field: string): string {
-  const value = field
-    .split('.')
-    .reduce((parent, name) => (isObject(parent) ? parent[name] : undefined), entry);
-  return typeof value === 'string' ? value : JSON.stringify(value ?? null);
+/** A line for each entry. Throws `input.invalid` if none has the field. */
+function listField(entries: readonly unknown[], field: string): string[] {
+  const values = entries.map((entry) =>
+    field.split('.').reduce((parent, name) => (isObject(parent) ? parent[name] : undefined), entry),
+  );
+  if (entries.length > 0 && values.every((value) => value === undefined)) {
+    const hint = `write one of ${Object.keys(entries.find(isObject) ?? {}).join(', ')}`;
+    throw new TrustMonitorError('input.invalid', `the answer has no field ${field}`, { hint });
+  }
+  return values.map((value) => (typeof value === 'string' ? value : JSON.stringify(value ?? null)));
 }

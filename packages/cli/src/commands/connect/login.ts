@@ -95,7 +95,7 @@ async function askInBrowser(url: string, { terminal }: Context): Promise<string>
   const api = new ApiClient({ url: new URL(url), token: null });
   const isApproved = async (): Promise<boolean> =>
     (await api.get(route('/v1/session/logins/{hash}', { hash: digest }), LoginResource)).isApproved;
-  await isApproved().catch(explainOldServer);
+  await isApproved().catch(explainOtherServer);
   const link = `${url}/login/${digest}`;
   terminal.say(`Open this link, and approve the code ${showLoginCode(digest)}:\n\n  ${link}\n`);
   if (terminal.stdoutIsTerminal) openBrowser(link);
@@ -110,8 +110,9 @@ async function askInBrowser(url: string, { terminal }: Context): Promise<string>
   });
 }
 
-function explainOldServer(cause: unknown): never {
-  if (!isTrustMonitorError(cause, 'not_found')) throw cause;
+function explainOtherServer(cause: unknown): never {
+  const codes = ['not_found', 'input.malformed', 'message.malformed'] as const;
+  if (!codes.some((code) => isTrustMonitorError(cause, code))) throw cause;
   throw new TrustMonitorError('not_found', 'this address offers no sign-in through the browser', {
     hint: 'give the address of the console’s first page; for a server before 0.12.0, add --with-token',
     cause,
