@@ -73,9 +73,8 @@ test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () =>
   );
   await writeFile(settingsFile, `${onLoopback}TM_RDAP_BOOTSTRAP_URL=off\n`);
   await server('restart');
-  for (const key of ['backup.key', 'root.key']) {
-    await copyFile(at('first/etc/trustmonitor/offline', key), at(key));
-  }
+  await copyFile(data('first', 'backup.key'), at('backup.key'));
+  await copyFile(at('first/etc/trustmonitor/offline/root.key'), at('root.key'));
   await copyFile(data('first', 'root.json'), oldRoot);
   await command('regions', 'add', 'eu-west', ...withRoot);
   await network.addAgent('first', 'eu-west', 'outside', canary.url);

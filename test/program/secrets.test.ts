@@ -290,10 +290,8 @@ async function joinTwice(): Promise<void> {
   await ask('joiner', '', 'POST', '/v1/agents/join', wrong);
 }
 
-/** Callers with write access may see a channel's URL or a monitor's ping URL. */
+/** Callers with write access may see a monitor's ping URL. */
 const FOR_OWNERS = [
-  /^(?:deaf )?channel in admin: GET \/v1\/channels/,
-  /^(?:deaf )?channel in trustmonitor export --channels$/,
   /^ping address in admin: GET \/v1\/monitors/,
   /^ping address in trustmonitor monitors --json$/,
 ];
@@ -369,10 +367,11 @@ test('no planted secret leaks', async () => {
   expect(said.get(`admin: GET /v1/incidents/${incident}/evidence`)).toContain('leaf');
   expect(said.get('reader: events')).toContain('incident.opened');
   expect(said.get('trustmonitor export --channels')).toContain('id: job');
+  for (const source of ['admin: GET /v1/channels', 'trustmonitor export --channels'])
+    expect(said.get(source)).toContain(`http://${at(inbox)}/***`);
   expect(said.get('admin: GET /v1/audit')).toContain('agent.enrolled');
   // Check that the search finds secrets where they are expected.
   const found = leaks();
-  expect(found).toContain('channel in admin: GET /v1/channels');
   expect(found).toContain('ping address in admin: GET /v1/monitors');
   expect(found.filter((leak) => !FOR_OWNERS.some((known) => known.test(leak)))).toEqual([]);
 });
