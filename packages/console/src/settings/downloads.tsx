@@ -12,7 +12,7 @@ const WORDS: Readonly<Record<Download['id'], readonly [title: string, about: str
   cli: ['Command line', 'For Linux and macOS. It brings Node.js along if the machine has none.'],
   verifier: ['Verifier', 'One file that checks reports and evidence offline. It needs Node.js 26.'],
   agent: ['Agent', 'For x64 and arm64. Its install line has a join token.'],
-  terraform: ['Terraform provider', 'For Terraform and OpenTofu. It comes with the command line.'],
+  terraform: ['Terraform and OpenTofu', 'The plugin for both comes with the command line.'],
   typescript: ['TypeScript client', 'The package @trustmonitor/client, for Node.js and browsers.'],
   python: ['Python client', 'For Python 3.11 or newer, without dependencies.'],
   go: ['Go client', 'For Go 1.19 or newer, without dependencies.'],
