@@ -58,7 +58,7 @@ export const withEnvFile = (command: Command): Command =>
   );
 
 export const pathsArgument = [
-  '<paths...>',
+  '<path...>',
   'files, folders of *.yaml files, or - for stdin',
 ] as const;
 
