@@ -67,7 +67,17 @@ export function planChange({ session, type, prior, memo }: Planning, config: Wir
     .filter(({ key }) => kind.issued?.[key] !== undefined)
     .map(({ name }) => [name, keepsIssued ? prior[name] : UNKNOWN] as const);
   const state: Wire = { ...inputs, ...Object.fromEntries(issued), id, ...owner };
-  return { state, memo: { kept } };
+  return { state: prior === null ? state : keepClient(type, prior, state), memo: { kept } };
+}
+
+/**
+ * The server keeps an omitted `client`, so one that an import has found is no change. With any other change it stays
+ * omitted, because a monitor's new group may bring another client.
+ */
+function keepClient({ fields }: ResourceType, prior: Wire, planned: Wire): Wire {
+  if (planned['client'] !== null) return planned;
+  const kept = { ...planned, client: prior['client'] };
+  return isDeepStrictEqual(toInput(fields, kept), toInput(fields, prior)) ? kept : planned;
 }
 
 /** None if the configuration is valid only without them, for example after a change to another kind of login. */

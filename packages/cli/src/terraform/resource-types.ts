@@ -48,7 +48,8 @@ export const listResourceTypes = (): ResourceType[] => KINDS.map(describeKind);
 
 function describeKind(kind: Kind): ResourceType {
   const inputs = listFields(kind.input, kind.sensitive).map((field): Field => {
-    if (field.key === 'id' && kind.deriveId !== undefined) return { ...field, use: 'derived' };
+    if (field.key === 'client' || (field.key === 'id' && kind.deriveId !== undefined))
+      return { ...field, use: 'derived' };
     return RESERVED.includes(field.name) ? { ...field, name: `${kind.name}_${field.name}` } : field;
   });
   const id = inputs.some(({ key }) => key === 'id') ? [] : [ID];
