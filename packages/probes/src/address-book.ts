@@ -9,13 +9,12 @@
  *     unproven  this agent may lack its family; only trials go there, unless nothing else connects
  */
 import { isIP } from 'node:net';
+import { SURE_FAILURES } from '@trustmonitor/protocol';
 
 /** Checks between two trials. One is enough after that long, as when regions take turns. */
 const REST = { checks: 2, ms: 120_000 };
 /** A trial that does not pass costs a request or time, so the next waits for that many checks, or for that long. */
 const LONG_REST = { checks: 9, ms: 300_000 };
-/** An address is tried again at once until it has failed so often in a row, which a warning needs. */
-const SURE_FAILURES = 4;
 /** By default, a warning also needs a failure this long after the first. Extra rounds bring the four within seconds. */
 const SURE_MS = 60_000;
 const FORGET_AFTER_CHECKS = 10;

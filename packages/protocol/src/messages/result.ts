@@ -206,3 +206,9 @@ export const warningsOf = (result: Result): readonly Warning[] =>
 
 /** What a check saw at another address than that of its response: `host`, `address`, `offered` and, if it failed, `failure` and `works`. */
 export const ADDRESS_FINDING = 'address_tried';
+
+/**
+ * An agent tries an address again at once until it has failed so often in a row, and only then does it warn.
+ * Of requests that fail by chance one time in twenty, so many in a row do once in 160,000.
+ */
+export const SURE_FAILURES = 4;

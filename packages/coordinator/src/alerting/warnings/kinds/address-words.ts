@@ -1,10 +1,8 @@
 /** The words of every warning whose failures are at some addresses only. */
 import { describeWorking, nameAddresses } from '@trustmonitor/alerting';
+import { SURE_FAILURES } from '@trustmonitor/protocol';
 import type { AddressCulprit } from '../../../messages/sightings.ts';
 import type { WarningDetails } from '../kind.ts';
-
-/** Of requests that fail by chance one time in twenty, so many in a row do once in 160,000. */
-const SURE_FAILURES = 4;
 
 export const isLasting = ({ failures }: AddressCulprit): boolean => failures >= SURE_FAILURES;
 
