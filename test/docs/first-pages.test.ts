@@ -28,6 +28,8 @@ const LEFT_OUT = [
   /^trustmonitor (server (install|restart|restore)|upgrade|agents upgrade)\b/,
   // It reaches outside: test/hosted-probes.
   /^trustmonitor globalping/,
+  // It waits for a person's approval: the tests of `login` in packages/cli.
+  /^trustmonitor login /,
   // These only name a command.
   /^trustmonitor (up|apply)$/,
 ];

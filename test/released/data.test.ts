@@ -67,7 +67,11 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     recorded.toString().replaceAll('127.0.0.1:9/', hook);
   const answers = JSON.parse(
     withOwnHook(await readFile(locateRecorded(version, 'answers.json'))),
-    (key, value: unknown) => (LIVE.has(key) ? undefined : value),
+    (key, value: unknown) => {
+      // The API conceals a webhook's path. The plan of the recorded file shows that it is still stored.
+      if (value === `http://${hook}ops`) return `http://${hook}***`;
+      return LIVE.has(key) ? undefined : value;
+    },
   ) as Record<string, object>;
 
   const { url: databaseUrl } = await createTestDatabase();
@@ -154,7 +158,7 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     expect((await command('log', 'audit', ...root)).stdout).toContain('PASSED');
     const { stdout, stderr } = await command('plan', join(folder, 'monitors.yaml'));
     expect(stderr).toMatch(/^Plan: \d+ unchanged/m);
-    expect(stdout).not.toMatch(/create|update|delete/);
+    expect(stdout).not.toMatch(/create|update|delete|Not compared/);
   });
 
   // Later networks are strict from the start.
