@@ -22,7 +22,11 @@ import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import { selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { followPrivateRegions, updateRegionTeam } from '../../platform/store/private-regions.ts';
+import {
+  followPrivateRegions,
+  selectRegionTeams,
+  updateRegionTeam,
+} from '../../platform/store/private-regions.ts';
 import type { Enrolment } from '../enrolment/enrolment.ts';
 import { planRegion, type PlanDeps } from './plan.ts';
 import { forgetRegion } from './regions-table.ts';
@@ -69,7 +73,8 @@ export async function changeRegion(
 ): Promise<void> {
   const { database, keyRings } = deps;
   const change = { action: 'change', ...wanted } as const;
-  if ((await requireAllowed(database, region, change, deps)).needsRoot) {
+  const { needsRoot } = await requireAllowed(database, region, change, deps);
+  if (needsRoot) {
     const isPrivate = wanted.private === true;
     const root = openRootKey(
       `set ${region}${isPrivate ? writeFlags({ private: true, team: wanted.team ?? null }) : ' --public'}`,
@@ -79,6 +84,8 @@ export async function changeRegion(
     await publishAsRoot(withPrivacy(keyRings.ring, region, isPrivate), root, actor, deps);
   }
   await followPrivateRegions(database, keyRings.ring);
+  const team = (await selectRegionTeams(database)).get(region) ?? null;
+  if (!needsRoot && (wanted.team === undefined || wanted.team === team)) return;
   await database.transaction(async (tx) => {
     if (wanted.team !== undefined && keyRings.ring.isPrivate(region)) {
       // Planned again, while no team or monitor can change.

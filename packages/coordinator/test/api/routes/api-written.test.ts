@@ -67,6 +67,7 @@ const RESOURCES: Readonly<Record<string, unknown>> = {
   '/v1/status-pages/public': page,
   '/v1/slos/all': slo,
   '/v1/slas/all': { name: 'All', selector: {}, email: { channel: 'mail', to: ['a@example.com'] } },
+  '/v1/clients/bakery': { name: 'Bakery', selector: { groups: ['Bakery'] } },
   '/v1/operator': { name: 'Northwind Web' },
   '/v1/routing': routing,
   '/v1/sources/infra': { id: 'infra', type: 'alertmanager', labels: { site: 'a' } },
@@ -132,8 +133,8 @@ describe('a PUT of a GET response changes nothing', () => {
     );
     // One without a body is a switch: there is nothing to write back.
     const writable = Object.keys(paths).filter((path) => 'requestBody' in (paths[path]!.put ?? {}));
-    // resource-contract.test.ts writes these back.
-    const walked = ['/v1/teams/any', '/v1/personal-channels/any'];
+    // resource-contract.test.ts writes these back, and regions.test.ts a region, which takes a root key.
+    const walked = ['/v1/teams/any', '/v1/personal-channels/any', '/v1/regions/any'];
     const here = [...Object.keys(RESOURCES), '/v1/maintenance/night', ...walked];
     const isHere = (path: string) =>
       here.some((one) => new RegExp(`^${path.replace(/\{\w+\}/g, '[^/]+')}$`).test(one));

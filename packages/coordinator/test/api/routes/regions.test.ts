@@ -172,6 +172,9 @@ test('a region without an agent has the six operations, and counts in no status'
   const path = created.headers.get('location')!;
   const read = await api.call('GET', path);
   const headers = { 'if-match': read.headers.get('etag')! };
+  const changes = await sql.count('audit', "actor <> 'system'");
+  expect((await api.call('PUT', path, { body: read.body, headers })).body).toEqual(read.body);
+  expect(await sql.count('audit', "actor <> 'system'")).toBe(changes);
   const replaced = await api.call('PUT', path, { body: { ...read.body, private: true }, headers });
   expect(replaced.body).toMatchObject({ group: 'ovh', private: true });
   for (const method of ['PUT', 'PATCH'])
