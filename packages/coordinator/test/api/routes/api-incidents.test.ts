@@ -199,10 +199,12 @@ describe('an incident', () => {
 });
 
 describe('a channel', () => {
+  const shown = { ...hook, url: `${new URL(hook.url).origin}/***` };
+
   test('is guarded by its ETag', async () => {
     const read = await api.call<Channel>('GET', '/v1/channels/hook');
     const etag = read.headers.get('etag')!;
-    expect(read.body).toEqual(hook);
+    expect(read.body).toEqual(shown);
     const twice = await api.call('POST', '/v1/channels', { body: hook });
     expect([twice.status, twice.body.code]).toEqual([409, 'channel.exists']);
     const put = (condition: string) =>
@@ -235,7 +237,7 @@ describe('a channel', () => {
     const first = await api.get<List<Channel>>('/v1/channels?limit=1');
     expect(first.data).toEqual([dead]);
     const second = await api.get<List<Channel>>(`/v1/channels?cursor=${first.nextCursor}`);
-    expect([second.data, second.nextCursor]).toEqual([[hook], null]);
+    expect([second.data, second.nextCursor]).toEqual([[shown], null]);
   });
 });
 

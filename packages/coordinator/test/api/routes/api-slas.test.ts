@@ -74,14 +74,16 @@ test('who may not edit channels cannot change what is mailed, or to whom', async
   const limited = new ApiClient(api.url, token);
   const statuses: number[] = [];
   for (const change of [
-    { selector: {} },
+    { selector: {}, client: null },
+    { selector: {}, client: 'mailed' },
+    { client: null },
     { email: { ...email, to: ['x@example.com'] } },
     { minCoverage: 99 },
   ])
     statuses.push(
       (await limited.call('PUT', '/v1/slas/mailed', { body: { ...mailed, ...change } })).status,
     );
-  expect(statuses).toEqual([403, 403, 200]);
+  expect(statuses).toEqual([403, 403, 403, 403, 200]);
 });
 
 test('an SLA takes the new name of its group only if it had the old one', async () => {

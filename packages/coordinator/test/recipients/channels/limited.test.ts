@@ -22,6 +22,7 @@ const { api, sql } = network;
 const { receiver, webhook, types } = await startInboxes();
 const only = { groups: ['Bakery'] };
 const bakery = { ...webhook('bakery'), only };
+const shown = { ...bakery, url: `${new URL(receiver.url).origin}/***`, client: 'bakery' };
 await network.watch('shop', { group: 'Bakery', runbook: 'Ask Ada' });
 await callOk(api, 'PUT', '/v1/channels/bakery', bakery);
 
@@ -29,9 +30,7 @@ const post = async <T>(path: string, body: object) =>
   (await api.call<T>('POST', path, { body })).body;
 
 test('it covers nothing, and the previous release cannot see it', async () => {
-  expect((await api.get<List<Channel>>('/v1/channels')).data).toEqual([
-    { ...bakery, client: 'bakery' },
-  ]);
+  expect((await api.get<List<Channel>>('/v1/channels')).data).toEqual([shown]);
   expect((await describeGaps(api)).join()).toContain('there is no channel');
   expect(await sql.count('channel')).toBe(0);
 });
@@ -87,11 +86,7 @@ test('it follows a renamed group, and a move that takes a monitor from it says s
     gaps: [{ summary: 'The limited channel bakery no longer gets shop' }],
   });
   await callOk(api, 'POST', '/v1/bulk', { ...move, renameGroup: true });
-  expect(await api.get('/v1/channels/bakery')).toEqual({
-    ...bakery,
-    client: 'bakery',
-    only: { groups: ['Crumb'] },
-  });
+  expect(await api.get('/v1/channels/bakery')).toEqual({ ...shown, only: { groups: ['Crumb'] } });
   await callOk(api, 'POST', '/v1/bulk', { ...move, group: 'Bakery', renameGroup: true });
 });
 
