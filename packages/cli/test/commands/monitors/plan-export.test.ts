@@ -151,8 +151,10 @@ function differences(before: Map<string, Fields>, after: Map<string, Fields>): F
     (key): [string, unknown][] => {
       const [old, now] = [before.get(key), after.get(key)];
       if (old === undefined || now === undefined) return [[key, old ? 'delete' : 'create']];
+      // The server issues a first link key when `listed` changes.
+      const isIssued = (name: string) => name === 'linkKey' && !(name in old) && !now['listed'];
       const names = Object.keys({ ...old, ...now }).filter(
-        (name) => !isDeepStrictEqual(old[name], now[name]),
+        (name) => !isDeepStrictEqual(old[name], now[name]) && !isIssued(name),
       );
       return names.length === 0 ? [] : [[key, new Set(names)]];
     },

@@ -17,10 +17,16 @@ import {
   freeClientId,
   selectClients,
   selectFormerClients,
+  selectUnusedClients,
   upsertClient,
 } from '../store/clients-table.ts';
 import type { Queryable } from '../store/database.ts';
-import { selectOutlets, updateOutletClients, type OutletKey } from '../store/outlets-table.ts';
+import {
+  selectOutlets,
+  updateOutletClients,
+  type Outlet,
+  type OutletKey,
+} from '../store/outlets-table.ts';
 import { selectSelectable } from '../store/selectable-table.ts';
 import { renameGroup, takeUnowned } from '../store/tenures/index.ts';
 import { Assignment, type Change, type WrittenOutlet } from './assignment.ts';
@@ -59,15 +65,31 @@ export async function readAssignment(db: Queryable, change: Change): Promise<Ass
   await requireNoOlderPeer(db, change, [...change.clients, ...clients]);
   const isWhole = change.clients.length + change.outlets.length > 0;
   const ids = clients.length === 0 ? [] : change.monitors.map(({ id }) => id);
+  const unused = change.outlets.length > 0 ? await selectUnusedClients(db) : new Set<string>();
+  const outlets = isWhole ? await selectOutlets(db) : [];
   return new Assignment(
     {
       clients,
       monitors: await selectSelectable(db, isWhole ? null : ids),
-      outlets: isWhole ? await selectOutlets(db) : [],
+      outlets,
       formerClients: isWhole ? await selectFormerClients(db) : new Map(),
     },
-    change,
+    { ...change, outlets: change.outlets.map((one) => reopenClient(one, outlets, unused)) },
   );
+}
+
+/** An edit repeats the client that it has read. If that came of a mistyped group, the corrected selector decides again. */
+function reopenClient(
+  outlet: WrittenOutlet,
+  stored: readonly Outlet[],
+  unused: ReadonlySet<string>,
+): WrittenOutlet {
+  const { client, ...open } = outlet;
+  if (typeof client !== 'string' || !unused.has(client)) return outlet;
+  const before = stored.find(({ key }) => key === outlet.key);
+  const isCorrected =
+    before?.client === client && !isDeepStrictEqual(before.selectors, outlet.selectors);
+  return isCorrected ? open : outlet;
 }
 
 /** A new selector takes the monitors and outlets that match it and have no client. Hold the lock `telling`, which keeps them as they are. */

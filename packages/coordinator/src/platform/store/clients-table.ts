@@ -107,6 +107,14 @@ export async function selectFormerClients(db: Queryable): Promise<Map<string, st
   return new Map(rows.map(({ id, client }) => [id, client]));
 }
 
+/** Those that were worked out from a selector, and have never had a monitor. */
+export async function selectUnusedClients(db: Queryable): Promise<Set<string>> {
+  const { rows } = await db.query<{ id: string }>(
+    'select id from client c where not is_declared and not exists (select from tenure where client = c.id)',
+  );
+  return new Set(rows.map(({ id }) => id));
+}
+
 /** When its last monitor left; null while it has one. */
 export async function selectClientEndMs(db: Queryable, id: string): Promise<number | null> {
   const { rows } = await db.query<{ atMs: number | null }>(
