@@ -78,15 +78,20 @@ export async function assignClients<By extends Applying>(
   return assignment;
 }
 
-/** For a plan: the clients that the file does not list, and still creates or renames. */
-export const listImplied = ({ implied }: Assignment): ResourceChange[] =>
-  implied.map(({ before, after }) => ({
-    kind: CLIENT_KIND.name,
+/** For a plan: the clients that the file does not list, and still creates, renames or ends. */
+export function listImplied(assignment: Assignment): ResourceChange[] {
+  const common = { kind: CLIENT_KIND.name, previousOwner: null };
+  const written = assignment.implied.map(({ before, after }): ResourceChange => ({
+    ...common,
     id: after.id,
     action: before === null ? 'create' : 'update',
-    previousOwner: null,
     fields: differenceOf(CLIENT_KIND, before && { definition: before }, { definition: after }),
   }));
+  const ended = assignment
+    .listEnded()
+    .map((id): ResourceChange => ({ ...common, id, action: 'delete', fields: [] }));
+  return [...written, ...ended];
+}
 
 export const noteLeftOut = (assignment: Assignment): string[] =>
   assignment

@@ -38,6 +38,8 @@ export interface Stored {
   readonly clients: readonly Client[];
   readonly monitors: readonly Selectable[];
   readonly outlets: readonly Outlet[];
+  /** The clients that last only as long as something belongs to them. */
+  readonly undeclared?: ReadonlySet<string>;
   /** By monitor without a client, the one that it had last. */
   readonly formerClients: ReadonlyMap<string, string>;
 }
@@ -102,6 +104,15 @@ export class Assignment {
     for (const one of this.#monitorsAfter) this.monitors.set(one.id, this.#findForMonitor(one));
     for (const one of this.#outletsAfter) this.outlets.set(one.key, this.#findForOutlet(one));
     if (change.isFile) for (const client of stored.clients) this.#requireClear(client);
+  }
+
+  /** The undeclared clients that the change leaves with nothing. */
+  listEnded(): string[] {
+    const listed = this.#change.clients.map(({ id }) => id);
+    const kept = new Set([...this.monitors.values(), ...this.outlets.values(), ...listed]);
+    return [...(this.#stored.undeclared ?? [])].filter(
+      (id) => this.#clients.has(id) && !kept.has(id),
+    );
   }
 
   /** The monitors that a client's written outlet names by id, group or label, and does not show. */

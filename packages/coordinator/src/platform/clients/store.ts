@@ -17,7 +17,7 @@ import {
   freeClientId,
   selectClients,
   selectFormerClients,
-  selectUnusedClients,
+  selectUndeclaredClients,
   upsertClient,
 } from '../store/clients-table.ts';
 import type { Queryable } from '../store/database.ts';
@@ -63,18 +63,20 @@ async function requireNoOlderPeer(
 export async function readAssignment(db: Queryable, change: Change): Promise<Assignment> {
   const clients = await listClients(db);
   await requireNoOlderPeer(db, change, [...change.clients, ...clients]);
-  const isWhole = change.clients.length + change.outlets.length > 0;
+  const isPruning = clients.length > 0 && change.pruned.size > 0;
+  const isWhole = isPruning || change.clients.length + change.outlets.length > 0;
   const ids = clients.length === 0 ? [] : change.monitors.map(({ id }) => id);
-  const unused = change.outlets.length > 0 ? await selectUnusedClients(db) : new Set<string>();
+  const undeclared = isWhole ? await selectUndeclaredClients(db) : new Map<string, boolean>();
   const outlets = isWhole ? await selectOutlets(db) : [];
   return new Assignment(
     {
       clients,
       monitors: await selectSelectable(db, isWhole ? null : ids),
       outlets,
+      undeclared: new Set(undeclared.keys()),
       formerClients: isWhole ? await selectFormerClients(db) : new Map(),
     },
-    { ...change, outlets: change.outlets.map((one) => reopenClient(one, outlets, unused)) },
+    { ...change, outlets: change.outlets.map((one) => reopenClient(one, outlets, undeclared)) },
   );
 }
 
@@ -82,10 +84,10 @@ export async function readAssignment(db: Queryable, change: Change): Promise<Ass
 function reopenClient(
   outlet: WrittenOutlet,
   stored: readonly Outlet[],
-  unused: ReadonlySet<string>,
+  wasUsed: ReadonlyMap<string, boolean>,
 ): WrittenOutlet {
   const { client, ...open } = outlet;
-  if (typeof client !== 'string' || !unused.has(client)) return outlet;
+  if (typeof client !== 'string' || wasUsed.get(client) !== false) return outlet;
   const before = stored.find(({ key }) => key === outlet.key);
   const isCorrected =
     before?.client === client && !isDeepStrictEqual(before.selectors, outlet.selectors);

@@ -107,12 +107,12 @@ export async function selectFormerClients(db: Queryable): Promise<Map<string, st
   return new Map(rows.map(({ id, client }) => [id, client]));
 }
 
-/** Those that were worked out from a selector, and have never had a monitor. */
-export async function selectUnusedClients(db: Queryable): Promise<Set<string>> {
-  const { rows } = await db.query<{ id: string }>(
-    'select id from client c where not is_declared and not exists (select from tenure where client = c.id)',
+/** Those that were worked out from a selector, and whether each has ever had a monitor. */
+export async function selectUndeclaredClients(db: Queryable): Promise<Map<string, boolean>> {
+  const { rows } = await db.query<{ id: string; wasUsed: boolean }>(
+    `select id, exists (select from tenure where client = c.id) as "wasUsed" from client c where not is_declared`,
   );
-  return new Set(rows.map(({ id }) => id));
+  return new Map(rows.map(({ id, wasUsed }) => [id, wasUsed]));
 }
 
 /** When its last monitor left; null while it has one. */
