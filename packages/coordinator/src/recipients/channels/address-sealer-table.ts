@@ -1,10 +1,12 @@
-/** Shared channels, personal ones and former destinations as they are stored, for `address-sealer.ts`. */
+/** Shared, limited and personal channels and former destinations as they are stored, for `address-sealer.ts`. */
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 const SWAPS = {
   shared: `update channel set definition = $4, sealed_secrets = $5
             where id = $1 and definition = $2 and sealed_secrets = $3`,
+  limited: `update limited_channel set definition = $4, sealed_secrets = $5
+             where id = $1 and definition = $2 and sealed_secrets = $3`,
   personal: `update personal_channel set definition = jsonb_set(definition, '{channel}', $4), sealed_secrets = $5
               where id = $1 and definition -> 'channel' = $2 and sealed_secrets = $3`,
   former: `update former_destination
@@ -20,6 +22,8 @@ interface ChannelRow extends StoredChannel {
 export async function selectAllChannels(db: Queryable): Promise<ChannelRow[]> {
   const { rows } = await db.query<ChannelRow>(
     `select id, definition, sealed_secrets as "sealedSecrets", 'shared' as place from channel
+     union all
+     select id, definition, sealed_secrets, 'limited' from limited_channel
      union all
      select id, definition -> 'channel', sealed_secrets, 'personal' from personal_channel
       where definition ->> 'by' = 'channel'

@@ -20,6 +20,11 @@ test('they are encrypted once, and the addresses stay the same', async () => {
     url: 'https://ada:planted@hook.example/planted?token=planted',
   };
   await database.query(`insert into channel (id, definition) values ('hook', $1)`, [channel]);
+  const limited = { ...channel, id: 'bakery', only: { groups: ['Bakery'] } };
+  await database.query(
+    `insert into limited_channel (id, definition, sealed_secrets, receiver) values ('bakery', $1, '{}', 'r')`,
+    [limited],
+  );
   const email = 'ada@example.com';
   const row = { name: email, hash: '0'.repeat(64), scopes: [], createdBy: 'a test' };
   await insertAccount(database, { email, name: 'Ada', token: (await insertToken(database, row))! });
@@ -37,6 +42,7 @@ test('they are encrypted once, and the addresses stay the same', async () => {
   expect(JSON.stringify(sealed)).not.toContain('planted');
   expect(sealed.map((one) => unsealChannel(one, secretBox))).toMatchObject([
     channel,
+    limited,
     channel,
     channel,
   ]);
