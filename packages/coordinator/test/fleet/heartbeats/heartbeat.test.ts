@@ -110,7 +110,7 @@ describe('a job', () => {
     const incident = await network.api.incidentOf('failing', 'open');
     const failure = await failureOf(incident);
     expect(failure.class).toBe('heartbeat_failed');
-    expect(failure.detail).toContain('"disk full: [31m no space left"');
+    expect(failure.detail).toContain('"disk full: no space left"');
     expect(incident).toMatchObject({ regionsDown: ['push'], regions: ['push'] });
     await expectVerified(network, incident.id);
     expect(await ping(path)).toBe(200);

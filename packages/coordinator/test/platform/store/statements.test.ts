@@ -14,7 +14,9 @@ const TABLE = { table: 'Object.keys(TABLES)', cutoffDay: '[20000]' };
 
 /** The values of parameters that other files pass, by file and function. */
 const GIVEN: Readonly<Record<string, Given>> = {
-  'recipients/channels/address-sealer-table.ts swapChannel': { isPersonal: '[true, false]' },
+  'recipients/channels/address-sealer-table.ts swapChannel': {
+    before: 'Object.keys(SWAPS).map((place) => ({ place }))',
+  },
   'platform/store/rollups/rollups-table.ts deleteRows': { level: 'Object.keys(DELETE_ROWS)' },
   'platform/store/rollups/rollups-table.ts replaceRows': LEVEL,
   'fleet/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
@@ -69,7 +71,6 @@ const LEFT_OUT = [
 
 /** These delete what they are asked to, and read `$now` for another purpose than a row's age. */
 const DELETE_BESIDE_NOW = [
-  'fleet/enrolment/join-tokens-table.ts deleteJoinToken',
   'manage/sign-in/sessions-table.ts takeSignInCode',
   'platform/store/channels.ts upsertLimited',
   'platform/store/channels.ts upsertShared',
