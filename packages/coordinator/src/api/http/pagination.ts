@@ -1,5 +1,5 @@
 /** Pagination and time filters. A cursor is opaque to callers, and encodes a page's last key. */
-import { UUID7_PATTERN, type PageQuery, type Timestamp, RequestTime } from '@trustmonitor/protocol';
+import { UUID7_PATTERN, PageQuery, type Timestamp, RequestTime } from '@trustmonitor/protocol';
 import { invalidInput } from '../../platform/runtime/input-errors.ts';
 import Type, { type Static } from 'typebox';
 
@@ -82,12 +82,15 @@ export function keeping<T>(
   };
 }
 
+/** Not strict, because release 0.11.0 accepted any parameter for these lists. */
+export const ListQuery = Type.Object(PageQuery.properties);
+
 /**
  * One page of a short list that is read whole; all of it without a `limit`. The cursor has the position of the page's
  * last entry too, in case that entry is deleted.
  */
 export function pageOfList<T extends { readonly id: string }>(
-  { limit = Infinity, cursor }: Static<typeof PageQuery>,
+  { limit = Infinity, cursor }: Static<typeof ListQuery>,
   all: readonly T[],
 ): Page<T> {
   const [position, id] = readCursor(cursor, /^\d{1,9} [a-z0-9-]{1,63}$/)?.split(' ') ?? [];

@@ -8,6 +8,7 @@ import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { listResources, readDocument } from '../../support/openapi-document.ts';
 import { joined } from '../../support/people.ts';
+import { startReceiver } from '../../support/receiver.ts';
 import { startSmtp } from '../../support/smtp.ts';
 
 const network = await testNetwork();
@@ -20,6 +21,8 @@ const resources = listResources(document);
 // What the examples name.
 const smtp = await startSmtp();
 afterAll(smtp.close);
+const heartbeats = await startReceiver();
+afterAll(() => heartbeats.close());
 await api.call('POST', '/v1/channels', { body: { ...smtp.channel, id: 'ops' } });
 await api.create('checkout', { enabled: false });
 await joined(api, 'ada@example.com', { role: 'editor' });
@@ -32,6 +35,9 @@ function readExample(method: string, path: string): { id?: string } | undefined 
   if (example === undefined) return undefined;
   const text = JSON.stringify(example)
     .replace('eu-west', path === '/v1/regions' ? 'new' : 'eu')
+    .replace(/https:\/\/heartbeats\.example[^"]*/, heartbeats.url)
+    // A webhook's path is shown as `***`, which would hide whether a patch took effect.
+    .replace('hooks.example/pages', 'hooks.example/')
     .replace(/"month":"\d{4}/, '"month":"2020');
   return JSON.parse(text.replaceAll(/https:\/\/[^/"]+/g, nowhere)) as object;
 }
@@ -170,8 +176,10 @@ test('every other write refuses a dry run', async () => {
 });
 
 test('an unknown parameter is named, and a precondition without an ETag fails', async () => {
-  const { status, headers } = await api.call('GET', '/v1/agents?colour=red&%0D%0A=1');
-  expect([status, headers.get('x-trustmonitor-ignored')]).toEqual([200, 'colour, %0D%0A']);
+  for (const list of ['agents', 'regions', 'agents/join-tokens']) {
+    const { status, headers } = await api.call('GET', `/v1/${list}?colour=red&%0D%0A=1`);
+    expect([status, headers.get('x-trustmonitor-ignored')]).toEqual([200, 'colour, %0D%0A']);
+  }
   const stale = { body: {}, headers: { 'if-match': '"1"' } };
   expect((await api.call('PUT', '/v1/regions/eu/drain', stale)).status).toBe(412);
 });

@@ -5,7 +5,6 @@ import {
   JoinTokenResource,
   JoinTokenSummary,
   PageOf,
-  PageQuery,
   REUSABLE_TOKEN,
   Strict,
   AwaitedJoinsInput,
@@ -15,7 +14,7 @@ import { createJoinToken, findJoinToken, listJoinTokens } from '../../../fleet/e
 import { claimsFor, installLine, writeContainerLine } from '../../../manage/installer/line.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints, type Endpoints } from '../../http/endpoints.ts';
-import { pageOfList } from '../../http/pagination.ts';
+import { ListQuery, pageOfList } from '../../http/pagination.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 
 const Path = Strict({ id: JoinTokenId });
@@ -66,7 +65,7 @@ function collectionRoutes(
     operationId: `list${name}s`,
     summary: 'List reusable join tokens, and one-time tokens that still work',
     ...notes,
-    querystring: PageQuery,
+    querystring: ListQuery,
     response: { 200: PageOf(JoinTokenSummary) },
     handler: async ({ query }) => pageOfList(query, await listJoinTokens(context)),
   });

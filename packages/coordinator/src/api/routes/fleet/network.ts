@@ -1,9 +1,9 @@
 /** Lists and shows agents, and adds the other routes of the fleet. */
-import { AgentResource, PageOf, PageQuery, Slug, Strict } from '@trustmonitor/protocol';
+import { AgentResource, PageOf, Slug, Strict } from '@trustmonitor/protocol';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { pageOfList } from '../../http/pagination.ts';
+import { ListQuery, pageOfList } from '../../http/pagination.ts';
 import { agentUpgradeRoutes } from './agent-upgrade.ts';
 import { drainRoutes } from './drains.ts';
 import { regionLocationRoutes } from './region-location.ts';
@@ -19,7 +19,7 @@ export function networkRoutes(app: Router, context: ApiContext): void {
   api.get('/v1/agents', {
     scope: 'agents:read',
     summary: 'List agents',
-    querystring: PageQuery,
+    querystring: ListQuery,
     response: { 200: PageOf(AgentResource) },
     handler: async ({ query }) => pageOfList(query, await listAgents(context)),
   });

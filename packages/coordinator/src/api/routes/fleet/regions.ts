@@ -2,7 +2,6 @@
 import {
   KeyRingResource,
   PageOf,
-  PageQuery,
   RegionChangeInput,
   RegionInput,
   RegionPlan,
@@ -26,7 +25,7 @@ import { found, invalidInput } from '../../../platform/runtime/input-errors.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { pageOfList } from '../../http/pagination.ts';
+import { ListQuery, pageOfList } from '../../http/pagination.ts';
 import { etagOfState, PreconditionHeaders, requireUnchanged } from '../../http/preconditions.ts';
 import { listRegions } from './show.ts';
 
@@ -81,7 +80,7 @@ export function regionRoutes(app: Router, context: ApiContext): void {
     scope: 'agents:read',
     teams: 'filtered',
     summary: 'List regions, including those without an agent',
-    querystring: PageQuery,
+    querystring: ListQuery,
     response: { 200: PageOf(RegionResource) },
     handler: async (request) =>
       pageOfList(request.query, await listRegions(context, reachIn(request))),
