@@ -5,7 +5,7 @@ import { selectSealedChannels } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { confineRoutes, selectTeams } from '../../platform/teams/index.ts';
 import { selectRouting } from '../../messages/routing-table.ts';
-import { listCalleeTeams } from '../../recipients/on-call/callees.ts';
+import { listCalleeRoles } from '../../recipients/on-call/callees.ts';
 import { readKnown, recipientsAt, type Known } from '../routing/config.ts';
 import { selectSlos, type StoredSlo } from '../../alerting/slo/slos-table.ts';
 import { selectSources } from '../../alerting/sources/sources-table.ts';
@@ -38,7 +38,7 @@ export async function readSettings(db: Queryable): Promise<Settings> {
 
 export async function withTree(db: Queryable, settings: Omit<Settings, 'tree'>): Promise<Settings> {
   const { routing, known } = settings;
-  const tree = await confineRoutes(db, routing, (name) => listCalleeTeams(name, known));
+  const tree = await confineRoutes(db, routing, (name) => listCalleeRoles(name, known));
   return { ...settings, tree };
 }
 

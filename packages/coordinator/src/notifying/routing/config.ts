@@ -44,7 +44,7 @@ import {
   calleeAt,
   calleesIn,
   calleesOf,
-  listCalleeTeams,
+  listCalleeRoles,
   listVolunteers,
   responderOf,
   type OwnAlerts,
@@ -112,7 +112,7 @@ export async function readRouting(
     ...former,
     perGroup: old ? readFacts(old.definition).perGroup : undefined,
   }));
-  const tree = await confineRoutes(db, written, (name) => listCalleeTeams(name, known));
+  const tree = await confineRoutes(db, written, (name) => listCalleeRoles(name, known));
   const own = [...rules.subjects.values()]
     .map(({ alerts }) => alerts)
     .filter((one) => one !== null);

@@ -5,6 +5,6 @@ export { selectEverSelectable, selectMemberships, type Memberships } from './mem
 export { placeMonitors, storePlaces } from './membership.ts';
 export { OTHER_CHANNEL, Reach, holds, reachOf } from './reach.ts';
 export { listHiddenRegions, requireOwnRegions } from './regions.ts';
-export { confineRoutes } from './routes.ts';
+export { confineRoutes, type CalleeRoles } from './routes.ts';
 export { lockTeam, selectTeams } from './teams-table.ts';
 export { requireOwnChannel, requireOwnChannels, requireWritable } from './writable.ts';

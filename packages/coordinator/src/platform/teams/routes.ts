@@ -20,19 +20,26 @@ const listNamed = ({ match, routes = [] }: Routing): string[] => [
 const listNotifiedBelow = ({ routes = [] }: Routing): string[] =>
   routes.flatMap((one) => [...(one.notify ?? []), ...listNotifiedBelow(one)]);
 
-/** `listTeams`: the teams of each person that a name in a rule stands for. */
+export interface CalleeRoles {
+  readonly teams: readonly string[];
+  /** False for a person with a role for everything, who answers for more than their teams. */
+  readonly isLimited: boolean;
+}
+
+/** `listRoles`: of each person that a name in a rule stands for. */
 export async function confineRoutes(
   db: Queryable,
   tree: Routing,
-  listTeams: (name: string) => readonly (readonly string[])[],
+  listRoles: (name: string) => readonly CalleeRoles[],
 ): Promise<Routing> {
   const all = tree.routes === undefined ? [] : await selectTeams(db);
   if (all.length === 0) return tree;
   const monitors = indexMonitors(await selectEverSelectable(db, listNamed(tree)));
   /** Empty for a receiver that is not only the teams'. */
   const listOwners = (name: string): readonly string[] => {
-    const people = listTeams(name);
-    if (people.length > 0) return people.every(({ length }) => length > 0) ? people.flat() : [];
+    const people = listRoles(name);
+    if (people.length > 0)
+      return people.every(({ isLimited }) => isLimited) ? people.flatMap(({ teams }) => teams) : [];
     return all.filter(({ channels }) => channels.includes(name)).map(({ id }) => id);
   };
   const visit = (route: Routing, inherited?: Routing['notify']): Routing => {
@@ -43,7 +50,7 @@ export async function confineRoutes(
     };
     if (match === undefined) return visited;
     const named = channelsOf(route).map(({ channel }) => channel);
-    const called = new Set(named.flatMap(listTeams).flat());
+    const called = new Set(named.flatMap(listRoles).flatMap(({ teams }) => teams));
     const teams = all.filter(
       ({ id, channels }) => called.has(id) || named.some((one) => channels.includes(one)),
     );
@@ -55,7 +62,9 @@ export async function confineRoutes(
     }
     const owners = [...(notify ?? [ALL_CHANNELS]), ...listNotifiedBelow(route)].map(listOwners);
     // A rule that selects another team by that team's selector, or by ids, is meant to.
-    if (owners.some(({ length }) => length === 0) || contains(all, match, monitors)) return visited;
+    const isByIds = match.monitors?.every((id) => monitors.has(id) || id.startsWith('notice:'));
+    const isMeant = isByIds === true || contains(all, match, monitors);
+    if (isMeant || owners.some(({ length }) => length === 0)) return visited;
     const forOwners: ConfinedSelector = { ...match, forTeams: [...new Set(owners.flat())] };
     return { ...visited, match: forOwners };
   };

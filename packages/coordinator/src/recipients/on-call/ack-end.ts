@@ -3,7 +3,7 @@ import { applyHours, findAckTimeoutMs, type AlertFacts } from '@trustmonitor/ale
 import type { Queryable } from '../../platform/store/database.ts';
 import { confineRoutes } from '../../platform/teams/index.ts';
 import { selectRouting } from '../../messages/routing-table.ts';
-import { listCalleeTeams } from './callees.ts';
+import { listCalleeRoles } from './callees.ts';
 import { loadPeople } from './people.ts';
 import { selectRotations } from './rotations-table.ts';
 
@@ -15,7 +15,7 @@ export async function loadAckEnds(
   const written = await selectRouting(db);
   if (written === null) return () => null;
   const staff = { people: await loadPeople(db), rotations: await selectRotations(db) };
-  const confined = await confineRoutes(db, written, (name) => listCalleeTeams(name, staff));
+  const confined = await confineRoutes(db, written, (name) => listCalleeRoles(name, staff));
   const { tree } = applyHours({ tree: confined, version: '' }, atMs);
   return (facts) => {
     const timeoutMs = findAckTimeoutMs(facts, tree);

@@ -1,7 +1,7 @@
 /** Says whom the names of people and rotations stand for, and who stands in when nobody else is reached. */
 import type { Callee, Contact } from '@trustmonitor/alerting';
 import { channelsOf, covers, parseRecipient, matchTeam } from '@trustmonitor/protocol';
-import { reachOf } from '../../platform/teams/index.ts';
+import { reachOf, type CalleeRoles } from '../../platform/teams/index.ts';
 import { findPerson, whyUnreachable, type Person } from './people.ts';
 import type { StoredRotation } from './rotations-table.ts';
 import { isOffHoursAt, membersOf, nextShiftOf, whoIsOn } from './schedule.ts';
@@ -60,14 +60,21 @@ export function listCalled(
   return isOffHoursAt(rotation, atMs) ? [] : (nextShiftOf(rotation, people, atMs)?.people ?? []);
 }
 
-/** For that person, or for each member of that rotation, the teams in which they have a role. None for a channel. */
-export function listCalleeTeams(name: string, { people, rotations }: Staff): string[][] {
+/** The teams in which that person, or a member of that rotation, has a role. None for a channel. */
+export const listCalleeTeams = (name: string, staff: Staff): string[] =>
+  listCalleeRoles(name, staff).flatMap(({ teams }) => teams);
+
+/** For that person, or for each member of that rotation. */
+export function listCalleeRoles(name: string, { people, rotations }: Staff): CalleeRoles[] {
   const { kind, id } = parseRecipient(name);
   if (kind === 'channel') return [];
   const rotation = rotations.find(({ definition }) => definition.id === id);
   const named =
     kind === 'person' ? [findPerson(people, id)] : rotation && membersOf(rotation, people);
-  return (named ?? []).map((one) => (one?.token.teamRoles ?? []).map(({ team }) => team.id));
+  return (named ?? []).map((one) => ({
+    teams: (one?.token.teamRoles ?? []).map(({ team }) => team.id),
+    isLimited: one?.token.scopes.length === 0,
+  }));
 }
 
 /** Viewers cannot acknowledge, so they are not woken. */

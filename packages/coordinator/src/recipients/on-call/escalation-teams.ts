@@ -22,7 +22,7 @@ export function listNamedEscalations(
     const id = escalationIdOf(rule);
     if (id === null) return [];
     const named = channelsOf(rule).map(({ channel }) => channel);
-    const called = new Set(named.flatMap((name) => listCalleeTeams(name, staff).flat()));
+    const called = new Set(named.flatMap((name) => listCalleeTeams(name, staff)));
     const own = teams.filter(
       (team) => called.has(team.id) || named.some((name) => team.channels.includes(name)),
     );

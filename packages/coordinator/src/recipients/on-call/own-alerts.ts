@@ -33,7 +33,7 @@ export async function requireColleagues(
   if (!reach.isLimited || added.length === 0) return;
   const staff = { people: await loadPeople(db), rotations: await selectRotations(db) };
   for (const { name, pointer } of added) {
-    const teams = listCalleeTeams(name, staff).flat();
+    const teams = listCalleeTeams(name, staff);
     if (reach.teams?.some(({ id }) => teams.includes(id)) === true) continue;
     throw new TrustMonitorError('auth.forbidden', `your teams have no ${name}`, {
       where: pointer,

@@ -41,7 +41,7 @@ export function listUnreached(name: string, scene: Scene): string[] {
   if (isOffHoursAt(rotation, atMs)) return [];
   const onCall = listCalled(rotation, named.isNext, people, atMs);
   if (onCall.length > 0) return onCall.flatMap((who) => ofPerson(findPerson(people, who), who));
-  const shown = reach.has({ teams: listCalleeTeams(name, scene).flat() })
+  const shown = reach.has({ teams: listCalleeTeams(name, scene) })
     ? nameOf(rotation)
     : 'a rotation';
   return [`Nobody is ${named.isNext ? 'next' : 'on call'} in ${shown}.`];

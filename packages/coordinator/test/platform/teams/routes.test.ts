@@ -1,7 +1,9 @@
 /** A team's routing rule gets no alert of another team. */
 import type { RoutingInput } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { confineRoutes } from '../../../src/platform/teams/index.ts';
+import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { callOk } from '../../support/sources.ts';
@@ -43,4 +45,23 @@ test.each<[string, RoutingInput, string | null, string[]]>([
   });
   const paths = receiver.messages.slice(before).map(({ path }) => path.replace('/hook/', ''));
   expect([...new Set(paths)].toSorted()).toEqual(expected);
+});
+
+test.each([
+  ['only in a team', true, BY_LABEL.match, ['payments']],
+  ['for everything too', false, BY_LABEL.match, undefined],
+  [
+    'only in a team, and a notice by its name',
+    true,
+    { monitors: ['notice:clock.wrong'] },
+    undefined,
+  ],
+])('a rule with a person who has a role %s', async (_what, isLimited, match, forTeams) => {
+  const database = await openDatabase({ url: network.config.databaseUrl });
+  onTestFinished(() => database.close());
+  const tree = { routes: [{ match, notify: ['person:ada@example.com'] }] };
+  const { routes } = await confineRoutes(database, tree, () => [
+    { teams: ['payments'], isLimited },
+  ]);
+  expect(routes![0]!.match).toEqual({ ...match, forTeams });
 });
