@@ -131,7 +131,9 @@ describe.each(MONITORS)('%s', (id) => {
     expect(stdout).toContain(formatSpan(lengthMs));
     expect(stdout).toMatch(new RegExp(`Not observed +${formatSpan(unobservedMs)} more`));
     const draft = await download(`/v1/incidents/${incident.id}/write-up`);
-    expect(draft.toString()).toMatch(/lasted (?:1 min )?\d+ s \(3 min \d+ s more not observed\)/);
+    expect(draft.toString()).toContain(
+      `lasted ${formatSpan(lengthMs)} (${formatSpan(unobservedMs)} more not observed)`,
+    );
     const slo = await network.api.get<SloResource>(`/v1/slos/monitor:${id}`);
     expect(slo.indicators[0]?.budget.spentMs).toBe(lengthMs);
     const page = await download(`/status/${id}/incidents/${incident.id}.html`);

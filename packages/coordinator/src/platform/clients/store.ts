@@ -91,7 +91,7 @@ function reopenClient(
   const before = stored.find(({ key }) => key === outlet.key);
   const isCorrected =
     before?.client === client && !isDeepStrictEqual(before.selectors, outlet.selectors);
-  return isCorrected ? open : outlet;
+  return isCorrected && findRule(outlet.selectors) !== undefined ? open : outlet;
 }
 
 /** A new selector takes the monitors and outlets that match it and have no client. Hold the lock `telling`, which keeps them as they are. */

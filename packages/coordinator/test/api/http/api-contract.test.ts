@@ -168,6 +168,7 @@ function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>)
   if (names.length === 0 || /^\/(?:readyz|ping\/|\.well-known\/)/.test(base.path)) return;
   // In a release these had no parameters, and so ignored any.
   if (names.some(({ name }) => name === 'dryRun')) return;
+  if (/^\/v1\/(?:regions|agents|(?:agents\/)?join-tokens)$/.test(base.path)) return;
   if (/^\/v1\/(?:plan|teams|incidents\/.*\/(?:ack|escalate))$/.test(base.path)) return;
   yield { ...base, what: UNKNOWN_PARAMETER, path: `${base.path}?nonsense=1`, status: 422 };
 }

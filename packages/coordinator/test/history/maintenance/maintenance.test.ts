@@ -180,10 +180,11 @@ describe('over the API', () => {
     const apply = (maintenance: readonly object[], owner = 'acme/shop') =>
       api.call('POST', '/v1/apply', { body: { owner, prune: true, monitors: [], maintenance } });
     const window = {
-      id: 'sundays',
+      id: 'weekly',
       selector: {},
       reason: 'restart',
-      cron: '0 3 * * 0',
+      // Some days ahead, whenever the test runs.
+      cron: `0 3 * * ${(new Date().getUTCDay() + 3) % 7}`,
       duration: '1h',
       timezone: 'Europe/Berlin',
       uptime: 'counted',
@@ -191,13 +192,13 @@ describe('over the API', () => {
     const old = { ...window, id: 'old', cron: undefined, duration: undefined };
     const past = { ...old, timezone: undefined, from: inMs(-2 * MINUTE), until: inMs(-MINUTE) };
     expect((await apply([window, past])).status).toBe(200);
-    const stored = await api.get<MaintenanceResource>('/v1/maintenance/sundays');
+    const stored = await api.get<MaintenanceResource>('/v1/maintenance/weekly');
     expect(stored).toMatchObject({ owner: 'acme/shop', state: 'planned', uptime: 'counted' });
     expect(Date.parse(stored.nextAt!)).toBeGreaterThan(Date.now());
     expect((await api.call('GET', '/v1/maintenance/old')).status).toBe(404);
     expect((await apply([window], 'acme/other')).body.code).toBe('maintenance.exists');
     expect((await apply([])).status).toBe(200);
-    expect((await api.call('GET', '/v1/maintenance/sundays')).status).toBe(404);
+    expect((await api.call('GET', '/v1/maintenance/weekly')).status).toBe(404);
   });
 });
 
