@@ -227,6 +227,7 @@ test.for([
   ['nor does one that was answered through its flapping', 92_000_998],
   ['a person who takes over gets the call that was planned for their later step', 92_000_936],
   ['after a handover in a silence, the second step is paged once', 92_001_090],
+  ['a recovery does not pass its opening, which waits under an earlier route', 93_001_139],
   ['a dependency that was down for an instant holds a page', 92_001_314],
   ['an outage that joins a flapping one goes on from its step', 92_001_384],
   ['an alert of several is held by the dependency of its only unsilenced monitor', 92_001_410],

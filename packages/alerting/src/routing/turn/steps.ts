@@ -8,6 +8,7 @@ import { withoutSpared } from '../holds/stages.ts';
 import { isDone, type AlertState } from '../model/alert.ts';
 import { describeBatch, summariseGroups } from '../notifications/group-news.ts';
 import { notify } from '../notifications/notify.ts';
+import { orderEnds } from '../notifications/order-ends.ts';
 import { followPagers } from '../notifications/pager-keys.ts';
 import { sendBatch } from '../notifications/send.ts';
 import { withdrawPages } from '../notifications/withdraw.ts';
@@ -117,6 +118,8 @@ export const STEPS: readonly Step[] = [
     turn.alerts.delete(alert.facts.key);
     turn.ended.push(alert);
   }),
+  // The pages that are left will be sent, so their recoveries must follow them.
+  step('order recoveries', once, orderEnds),
   // Nothing more is queued, so each channel gets one message for the whole turn.
   step('send', eachBatch, sendBatch),
   // The store records these, and their events come in a later turn.
