@@ -88,6 +88,11 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     window.pending = 0;
     window.fetch = (...args) => (pending++, plain(...args).finally(() => setTimeout(() => pending--, 50)));
   }`);
+  // The route stays: a page's code that is requested just as interception ends may never arrive.
+  let isReadOnly = false;
+  await page.route('**/v1/**', (route) =>
+    isReadOnly && route.request().method() !== 'GET' ? route.abort() : route.continue(),
+  );
 
   async function judge(what: string): Promise<void> {
     const isLoaded = `pending === 0 && !!document.querySelector('h1') && !document.querySelector('.loading')`;
@@ -187,10 +192,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     await (path.startsWith('/status/') ? page.goto(address) : visit(page, address));
     await judge(path);
     // So that any button can be pressed.
-    await page.route('**/v1/**', (route) =>
-      route.request().method() === 'GET' ? route.continue() : route.abort(),
-    );
-    onTestFinished(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
+    isReadOnly = true;
+    onTestFinished(() => void (isReadOnly = false));
     for (const button of await page
       .locator('main button:not(form *, .choice *):visible')
       .elementHandles()) {

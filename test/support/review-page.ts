@@ -46,8 +46,8 @@ export async function expectInFirstScreen(
   await expect.poll(listOutside, { message: `${width} wide` }).toEqual([]);
 }
 
-/** A tab is dimmed while its next period loads, and then fades back. Its contrast counts only afterwards. */
-const IS_DIMMED = `[...document.querySelectorAll('.tab-content')].some(
+/** A tab or a replay is dimmed while its next content loads. Its contrast counts only afterwards. */
+const IS_DIMMED = `[...document.querySelectorAll('.tab-content, .replay')].some(
   (one) => one.ariaBusy === 'true' || getComputedStyle(one).opacity !== '1')`;
 
 /**
