@@ -130,7 +130,10 @@ test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () =>
   expect((await command('log', 'audit', '--root', newRoot)).said).toContain(
     '1 declaration of missing entries',
   );
-  expect((await command('doctor')).said).not.toContain('log.refused');
+  const { said: findings } = await trustmonitor(['doctor', '--data', data(machine)]);
+  expect(findings).not.toContain('log.refused');
+  // Only the two steps of set-up that this server has never taken fail.
+  expect(findings.match(/(?<=^fail +)\w+(?: \w+)*/gm)).toEqual(['last resort', 'recovery file']);
   expect(await verify(await report('earlier'))).toBe('verified');
   expect(await verify(await report('between'))).toBe('report.incidents');
 });
