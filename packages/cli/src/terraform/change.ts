@@ -83,12 +83,18 @@ export async function destroyResource(
     const detail = `It belongs to the owner "${owner}", so it was only removed from the state.`;
     return { state: null, diagnostics: [warn(`${kind.singular} ${id} was not deleted`, detail)] };
   }
+  const { run } = session;
+  const { removals } = run;
   try {
     const diagnostics = await kind.remove(session, id, typeof owner === 'string' ? owner : null);
-    session.run.entry(kind.name, id).isRemoved = true;
+    run.entry(kind.name, id).isRemoved = true;
+    run.removals += 1;
     return { state: null, diagnostics };
   } catch (cause) {
     if (!isObjection(cause)) throw cause;
+    // A client's selector takes monitors without a reference, so Terraform may destroy those only later.
+    if (cause.code === 'client.in_use' && (await run.waitFor(() => run.removals > removals)))
+      return destroyResource(session, type, prior);
     const hint =
       'Terraform deletes before it updates. Remove the references and apply, then remove this resource.';
     throw new TrustMonitorError(cause.code, cause.message, { hint, cause });

@@ -26,6 +26,8 @@ export class Run {
   readonly #entries = new Map<string, Entry>();
   /** The kinds of which one is planned whose id is not known yet. */
   readonly unnamed = new Set<string>();
+  /** How many resources it has removed. */
+  removals = 0;
   /** Terraform was interrupted. */
   isStopped = false;
   #calls = 0;
