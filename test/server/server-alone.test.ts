@@ -15,7 +15,7 @@ import { ApiClient } from '../support/api-client.ts';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
 
-test('one command installs a server whose own agent proves an outage', async () => {
+test('one command installs a server that hands out its tools, and whose own agent proves an outage', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-server-'));
   reapAtExit(folder);
   // PostgreSQL runs as another user when this is root, and has to reach its data.
@@ -45,6 +45,9 @@ test('one command installs a server whose own agent proves an outage', async () 
 
   const read = (name: string) => readFile(join(folder, 'var/lib/trustmonitor', name), 'utf8');
   const api = new ApiClient(`http://127.0.0.1:${http}`, (await read('admin.token')).trim());
+  const checksums = await (await fetch(`${api.url}/install/SHA256SUMS`)).text();
+  expect(checksums).toMatch(/ cli\.tgz\n[^]* chart\.tgz\n.* monitoring\.tgz\n/);
+
   const monitor = { id: 'closed', type: 'tcp', host: '127.0.0.1', port: await closedPort() };
   const quick = { interval: '6s', confirm: { rounds: 1, after: '0s' } };
   expect((await api.call('POST', '/v1/monitors', { ...monitor, ...quick })).status).toBe(201);

@@ -6,3 +6,4 @@ export {
 export { BROWSER_SERVICE, BROWSER_SOCKET } from './manage/installer/browser.ts';
 export { COORDINATOR_SETTINGS } from './platform/settings-and-defaults.ts';
 export { ensureSharedSecrets } from './platform/runtime/shared-secrets.ts';
+export { PROGRAM_PARTS } from './manage/installer/program.ts';

@@ -51,10 +51,11 @@ export async function addRelease(places: Places, version: string): Promise<strin
   const name = await nameOf(program, version);
   const target = join(places.releases, name);
   if (existsSync(target)) return name;
+  const { PROGRAM_PARTS } = await import('@trustmonitor/coordinator/for-commands');
   const partial = `${target}.${process.pid}`;
   await mkdir(partial, { recursive: true });
   try {
-    for (const part of ['packages', 'docs', 'THIRD-PARTY.txt']) {
+    for (const part of PROGRAM_PARTS) {
       await cp(join(program, part), join(partial, part), { recursive: true });
     }
     await copyPostgres(program, join(partial, POSTGRES));

@@ -7,13 +7,11 @@ import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { CHUNK_BYTES } from './file-cache.ts';
 import { LAUNCHER } from './launcher.ts';
-import { locateInProgram, readVersion } from './program.ts';
+import { locateInProgram, PROGRAM_PARTS, readVersion } from './program.ts';
 import { writeTar, type TarEntry } from './tar.ts';
 
 type Content = AsyncIterable<Uint8Array>;
 
-/** An archive or a .deb has Node.js and PostgreSQL beside these. */
-const PROGRAM_PARTS = ['LICENSE', 'THIRD-PARTY.txt', 'deploy', 'docs', 'packages'];
 const COMMAND = 'packages/cli/bin/trustmonitor.js';
 const GENERATOR = 'packages/client/dist/generate/main.js';
 

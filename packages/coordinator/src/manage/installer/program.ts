@@ -5,6 +5,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
+/** An archive, a .deb or an installed release has Node.js and PostgreSQL beside these. */
+export const PROGRAM_PARTS = ['LICENSE', 'THIRD-PARTY.txt', 'deploy', 'docs', 'packages'];
+
 const AGENT = 'packages/agent/dist/main.js';
 /** A coordinator that runs from source serves the checkout's program. */
 const FOLDERS = ['../../../../../dist/program/', '../../../../../'];
