@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { TrustMonitorError, type DownloadsResource } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { packClient, packCommandLine, packFromProgram } from './archives.ts';
-import { digestFile, FileCache, type CachedFile } from './file-cache.ts';
+import { DigestCache, FileCache, type CachedFile } from './file-cache.ts';
 import { pinOf, writeCurl, type InstallerSettings } from './line.ts';
 import { prepareNode } from './node.ts';
 import { locateAgent, locateInProgram, readVersion } from './program.ts';
@@ -65,6 +65,7 @@ const LINES: readonly ({ id: Download['id']; file: FileName } & {
 export class Downloads {
   readonly #settings: InstallerSettings;
   readonly #readDocument: ReadDocument;
+  readonly #plain = new DigestCache();
   readonly #files: FileCache;
   /** Apart from the others, which must not wait for a download from the internet. */
   readonly #nodes: FileCache;
@@ -81,10 +82,7 @@ export class Downloads {
   }
 
   async prepare(name: FileName): Promise<CachedFile> {
-    if (isPlain(name)) {
-      const path = PLAIN[name]();
-      return { path, sha256: await digestFile(path), bytes: (await stat(path)).size };
-    }
+    if (isPlain(name)) return this.#plain.describe(PLAIN[name]());
     // A checkout is built again without a change of its version.
     const build = `${await readVersion()} ${(await stat(locateAgent())).ctimeMs}`;
     const produce = (scratch: string) => PACKED[name](scratch, this.#readDocument);

@@ -33,6 +33,28 @@ export async function digestFile(path: string): Promise<string> {
   return digest.digest('hex');
 }
 
+/** For files that are served from where they are. Each is hashed once, and again if it changes. */
+export class DigestCache {
+  readonly #known = new Map<string, { stamp: string; digest: Promise<string> }>();
+  readonly #digest: typeof digestFile;
+
+  constructor(digest = digestFile) {
+    this.#digest = digest;
+  }
+
+  async describe(path: string): Promise<CachedFile> {
+    const { ino, ctimeMs, size } = await stat(path);
+    const stamp = `${ino} ${ctimeMs} ${size}`;
+    let known = this.#known.get(path);
+    if (known?.stamp !== stamp) {
+      known = { stamp, digest: this.#digest(path) };
+      known.digest.catch(() => this.#known.delete(path));
+      this.#known.set(path, known);
+    }
+    return { path, sha256: await known.digest, bytes: size };
+  }
+}
+
 export class FileCache {
   readonly #folder: string;
   readonly #onFailure: (name: string, error: unknown) => void;
