@@ -31,7 +31,8 @@ export async function readRootKeyIn(
 function openBox({ paths, environment }: Installation) {
   const file = environment['TM_SECRET_KEY_FILE'] || paths.secretKeyFile;
   if (existsSync(file)) return openSecretBox(file);
-  throw new TrustMonitorError('key.missing', `a recovery file needs the server’s ${file}`, {
-    hint: 'run this on the server, with sudo if root installed it',
+  throw new TrustMonitorError('key.missing', 'a recovery file works only on its server', {
+    where: file,
+    hint: 'run this there, with sudo if root installed it; on another machine, give root.key to --root-key',
   });
 }

@@ -77,7 +77,7 @@ async function add(region: string, options: Options, context: Context): Promise<
   const signing = { ...(await findRootKey(options, context)), passphrases: {} };
   const operator = isPrivate ? PRIVATE_OPERATOR : (options.operator ?? null);
   const ring = await addRegion({ region, group, operator }, signing, context, (chain) =>
-    checkStrangers(chain, api),
+    checkStrangers(chain, api, options, context),
   );
   const vouch = `${settings.commandName} keys vouch`;
   if (options.request !== undefined) {

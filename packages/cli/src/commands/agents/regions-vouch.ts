@@ -8,12 +8,12 @@ import {
 } from '@trustmonitor/protocol';
 import { canonicalBytes, digestOf } from '@trustmonitor/evidence';
 import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
-import { localPaths, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import { nullIfWithheld } from '../../platform/api/withheld.ts';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { reportWitnesses } from '../../platform/witnesses.ts';
 import { openChain, type Chain } from '../evidence/keys/chain.ts';
-import { Invitations } from '../evidence/keys/invited/invitations.ts';
+import { openInvitations } from '../evidence/keys/invited/invitations.ts';
 import { isSettled, listStrangers } from '../evidence/keys/invited/plan.ts';
 import { pollJoins, startSigner } from '../evidence/keys/invited/signer.ts';
 import type { ChangeOptions } from '../evidence/keys/options.ts';
@@ -21,9 +21,15 @@ import type { ChangeOptions } from '../evidence/keys/options.ts';
 const POLL_MS = 1_000;
 
 /** Throws `conflict` if the root's signature would vouch for an agent that nobody invited from here. */
-export async function checkStrangers({ ring, paths }: Chain, api: ApiClient): Promise<void> {
+export async function checkStrangers(
+  { ring }: Chain,
+  api: ApiClient,
+  options: ApiOptions,
+  { settings }: Context,
+): Promise<void> {
   if (!ring.isWitnessed || listStrangers(ring, []).length === 0) return;
-  const joins = await pollJoins(api, await new Invitations(paths).list()).catch(nullIfWithheld);
+  const open = await openInvitations(options, settings).list();
+  const joins = await pollJoins(api, open).catch(nullIfWithheld);
   const strangers = listStrangers(ring, joins ?? []);
   if (strangers.length === 0) return;
   const message = `nothing was signed, because the root’s signature would also vouch for ${strangers.join(', ')}`;
@@ -39,7 +45,7 @@ export async function vouchOnJoin(
   options: ChangeOptions,
   context: Context,
 ): Promise<boolean> {
-  const invitations = new Invitations(localPaths(options, context.settings));
+  const invitations = openInvitations(options, context.settings);
   const after = digestOf(canonicalBytes(ring));
   const invitation = { id, region, after, untilMs: Date.now() + MAX_JOIN_TOKEN_SECONDS * 1_000 };
   try {
@@ -64,7 +70,7 @@ export async function awaitRegion(
   context: Context,
 ): Promise<void> {
   const { terminal, settings } = context;
-  const invitations = new Invitations(localPaths(options, settings));
+  const invitations = openInvitations(options, settings);
   const api = await connectApi(options, settings);
   const listAgents = async () => (await api.agents()).filter((one) => one.region === region);
   const deadline = performance.now() + MAX_JOIN_TOKEN_SECONDS * 1_000;

@@ -111,11 +111,11 @@ test('an invitation is served only while a process holds the root key', async ()
     true,
     false,
   ]);
-  expect(JSON.stringify(await heldRootFindings(paths))).toContain(
+  expect(JSON.stringify(await heldRootFindings(invitations))).toContain(
     `agents tokens delete ${JOIN.id}`,
   );
   await unlock!();
-  expect(await heldRootFindings(paths)).toEqual([]);
+  expect(await heldRootFindings(invitations)).toEqual([]);
   expect(await invitations.isServed('sa')).toBe(false);
 });
 

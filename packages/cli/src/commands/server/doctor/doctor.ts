@@ -23,6 +23,7 @@ import { asInstalled, exitCodeOf } from '../../../platform/output/report-error.t
 import type { Settings } from '@trustmonitor/cli-base/settings';
 import { hasOwnAgent } from '@trustmonitor/supervisor/stack/own-agent';
 import { examineConnection } from './connection.ts';
+import { openInvitations } from '../../evidence/keys/invited/invitations.ts';
 import { heldRootFindings } from './held-root.ts';
 import { examineMachine } from './machine.ts';
 import { examinePing } from './ping.ts';
@@ -51,9 +52,9 @@ async function examine(options: ApiOptions, settings: Settings) {
   // Local findings do not apply to a remote API, except those about the CLI itself.
   const paths = localPaths(options, settings);
   const machine = await examineMachine(paths, replicas);
-  machine.push(...(await heldRootFindings(paths)));
   if (hasOwnAgent(paths)) machine.push(...(await examinePing(settings)));
   const local = isElsewhere ? machine.filter(({ name }) => name === 'node') : machine;
+  local.push(...(await heldRootFindings(openInvitations(options, settings))));
   try {
     const findings = [...(await askNetwork(options, settings)), ...local];
     return { findings, exit: worst(findings) === 'fail' ? EXIT.failed : EXIT.ok };

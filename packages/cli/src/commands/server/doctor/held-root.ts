@@ -1,11 +1,9 @@
 /** Whether the process that `regions add` leaves behind still holds the root key. */
 import { ok, type Finding } from '@trustmonitor/protocol/diagnosis';
-import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 import { instant } from '@trustmonitor/cli-base/output/words';
-import { Invitations } from '../../evidence/keys/invited/invitations.ts';
+import type { Invitations } from '../../evidence/keys/invited/invitations.ts';
 
-export async function heldRootFindings(paths: Pick<StackPaths, 'root'>): Promise<Finding[]> {
-  const invitations = new Invitations(paths);
+export async function heldRootFindings(invitations: Invitations): Promise<Finding[]> {
   const findings: Finding[] = [];
   // Only the user who invited can read them.
   for (const { region, id, untilMs } of await invitations.list().catch(() => [])) {

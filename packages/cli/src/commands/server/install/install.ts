@@ -193,6 +193,7 @@ async function printNextSteps(places: Places, { terminal }: Context): Promise<vo
   );
   if (!existsSync(places.rootKey)) return;
   terminal.say(`It holds the root key, too. Once it is confirmed, delete ${places.rootKey}`);
+  terminal.say('To sign from a laptop, copy that key there first.');
   const { rootKeyFile } = pathsOf(places.data);
   if (existsSync(rootKeyFile))
     terminal.say(`The console adds regions with a copy, until you delete it: ${rootKeyFile}`);

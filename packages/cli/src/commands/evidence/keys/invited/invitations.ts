@@ -3,9 +3,12 @@ import { existsSync } from 'node:fs';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isAlive, LockHeld, parseIdentity, takeLock } from '@trustmonitor/locks';
+import { localPaths, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import { normalizeUrl } from '@trustmonitor/cli-base/api/logins';
 import { ensurePrivateFolder, readIfExists } from '@trustmonitor/cli-base/data-folder/files';
 import { serverAround } from '@trustmonitor/cli-base/data-folder/installed-server';
 import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+import type { Settings } from '@trustmonitor/cli-base/settings';
 
 export interface Invitation {
   readonly region: string;
@@ -17,6 +20,18 @@ export interface Invitation {
 }
 
 const FILE_NAME = /^([a-z\d-]+)\.([\da-f]{8})\.([\da-f]{64})\.(\d+)$/;
+
+/**
+ * A machine without the network's data folder keeps them beside its logins, apart for each server. A data folder that
+ * was created for them would hide the login from later commands.
+ */
+export function openInvitations(options: ApiOptions, settings: Settings): Invitations {
+  const paths = localPaths(options, settings);
+  const url = URL.parse(options.url ?? settings.apiUrl ?? '');
+  if (url === null || existsSync(paths.rootFile)) return new Invitations(paths);
+  const server = encodeURIComponent(normalizeUrl(url));
+  return new Invitations({ root: join(dirname(settings.loginsFile), 'servers', server) });
+}
 
 export class Invitations {
   readonly logFile: string;

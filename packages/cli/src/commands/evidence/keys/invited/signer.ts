@@ -13,7 +13,7 @@ import { commandScript } from '@trustmonitor/supervisor/stack/scripts';
 import { openChain } from '../chain.ts';
 import { changeRing, rootSigners } from '../change.ts';
 import type { ChangeOptions } from '../options.ts';
-import { Invitations, type Invitation } from './invitations.ts';
+import { openInvitations, type Invitation, type Invitations } from './invitations.ts';
 import { findObstacle, isSettled, planVersion, type Joining } from './plan.ts';
 import { SignerMemory } from './memory.ts';
 import { nullIfWithheld } from '../../../../platform/api/withheld.ts';
@@ -57,7 +57,7 @@ export async function runSigner(context: Context): Promise<void> {
   const given = JSON.parse(await text(process.stdin)) as ChangeOptions;
   const chain = await openChain(given, context.settings);
   const signers = await rootSigners(given, chain, chain.ring.document.root.keys);
-  const invitations = new Invitations(chain.paths);
+  const invitations = openInvitations(given, context.settings);
   const memory = new SignerMemory();
   let unlock = await invitations.lock();
   context.terminal.print('Waiting for the invited agents.');
@@ -116,12 +116,12 @@ async function sign(
   options: ChangeOptions,
   context: Context,
 ): Promise<readonly Invitation[]> {
-  const { ring, paths } = await openChain(options, context.settings);
+  const { ring } = await openChain(options, context.settings);
   const next = planVersion(ring, joins, Date.now());
   if (next === null) return joins.filter((join) => isSettled(ring, join));
   // Asked after the key ring was read, because another invited agent may just have joined.
   const api = await connectApi(options, context.settings);
-  const all = await pollJoins(api, await new Invitations(paths).list());
+  const all = await pollJoins(api, await openInvitations(options, context.settings).list());
   const inRing = all.filter(({ region }) => next.keys.some((key) => key.region === region));
   const obstacle = findObstacle(ring, all) ?? memory.admit(ring, next, [...joins, ...inRing]);
   if (obstacle !== null) {
