@@ -197,6 +197,8 @@ export async function programOf(context: Context, args?: readonly string[]): Pro
   const program = new Command('trustmonitor')
     .description('Declares an outage only when independent regions agree, and proves it.')
     .version(context.settings.version, '-V, --version', 'print the version')
+    // Otherwise `deployments add --version 1` would print our version, and succeed.
+    .enablePositionalOptions()
     .helpOption('-h, --help', 'print help')
     .configureHelp({ formatHelp: formatFirstHelp })
     .hook('preAction', async (_program, command) => {

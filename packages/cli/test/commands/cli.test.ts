@@ -19,6 +19,12 @@ describe('the exit code', () => {
     expect(await tm(['--version'])).toEqual({ code: 0, stdout: '0.0.0-test\n', stderr: '' });
   });
 
+  test('--version after a command is refused, and does not stand in for that command', async () => {
+    const ran = await tm(['deployments', 'add', '-s', 'shop', '-r', '1', '--version', '1']);
+    expect(ran).toMatchObject({ code: EXIT.usage, stdout: '' });
+    expect(ran.stderr).toContain("unknown option '--version'");
+  });
+
   test.each([
     [['aply']],
     [['apply']],
