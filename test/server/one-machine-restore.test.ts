@@ -96,7 +96,9 @@ test('alone on a new machine, the witness waits for a gap, even if the backup ha
   await writeFile(at('saved.note'), await checkpoint());
   await loseMachine('second');
 
-  expect(await restore('empty.age')).toContain('log continue --root-key FILE');
+  expect(await restore('empty.age')).toContain(
+    `log continue --root-key FILE --data ${data(machine)}`,
+  );
   await watch('between');
   const between = await outage('between');
   expect((await api.call('GET', `/v1/incidents/${between}/evidence`)).status).toBe(409);

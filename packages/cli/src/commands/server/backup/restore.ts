@@ -202,7 +202,8 @@ async function continueAfterRestore(
       if (error.hint !== undefined) terminal.say(`  try: ${error.hint}`);
     }
   }
-  const command = `${settings.commandName} log continue --root-key FILE`;
+  const keys = rootKey?.map(quoted).join(' ') ?? 'FILE';
+  const command = `${settings.commandName} log continue --root-key ${keys} --data ${quoted(data)}`;
   terminal.say(
     `Alerts work once enough agents are back. For evidence of new incidents, then run: ${command}`,
   );
