@@ -1,5 +1,10 @@
 /** `trustmonitor status` */
-import { type HealthResource, NoticeResource, WarningResource } from '@trustmonitor/protocol';
+import {
+  type HealthResource,
+  NoticeResource,
+  RecoveryResource,
+  WarningResource,
+} from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
 import { queryReplicas, type Replica } from '../../platform/api/replicas.ts';
@@ -50,12 +55,13 @@ async function registered(api: ApiClient): Promise<Registered[]> {
 type Overview = Awaited<ReturnType<typeof readOverview>>[1];
 
 async function readOverview(api: ApiClient) {
-  const [monitors, incidents, agents, notices, warnings] = await Promise.all([
+  const [monitors, incidents, agents, notices, warnings, recovery] = await Promise.all([
     api.monitors(),
     api.incidents({ state: 'open' }),
     api.agents(),
     api.list('/v1/notices', NoticeResource, { state: 'open' }),
     api.list('/v1/warnings', WarningResource, { state: 'open' }),
+    api.get('/v1/recovery', RecoveryResource).catch(() => null),
   ]);
   const planned = incidents.filter((one) => one.planned === true).length;
   const verdicts: Record<string, number> = {};
@@ -74,6 +80,7 @@ async function readOverview(api: ApiClient) {
     agentsDrained: agents.filter(({ drain, regionDrained }) => drain !== null || regionDrained)
       .length,
     notices,
+    ...(recovery?.file?.isDemo === false && { isSetUp: recovery.isFinished }),
   };
   return [{ monitors, incidents } satisfies Watched, overview] as const;
 }
@@ -84,7 +91,7 @@ function describeServer(
   { checks }: HealthResource,
   overview: Overview | null,
   coordinators: readonly (Replica | Registered)[],
-  { terminal }: Context,
+  { settings, terminal }: Context,
 ): string {
   const { agents = 0, agentsAlive = 0, notices = [] } = overview ?? {};
   const failing = checks.filter(({ ok }) => !ok).map(({ name }) => nameCheck(name));
@@ -94,6 +101,7 @@ function describeServer(
     away > 0 && coordinators.length > 1 && `${plural(away, 'coordinator')} not ready`,
     agentsAlive < agents && `${plural(agents - agentsAlive, 'agent')} not alive`,
     notices.length > 0 && plural(notices.length, 'open notice'),
+    overview?.isSetUp === false && `set-up is not finished (see ${settings.commandName} recovery)`,
   ].filter((one) => one !== false);
   return problems.length === 0
     ? terminal.paint('green', 'The server is healthy.')

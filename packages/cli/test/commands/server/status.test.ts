@@ -48,6 +48,24 @@ describe('status', () => {
     expect(stdout).toMatch(/^monitors +1 up, 1001 down$/m);
   });
 
+  test.each([
+    [
+      false,
+      false,
+      'The server needs attention: set-up is not finished (see trustmonitor recovery).',
+    ],
+    [true, false, 'The server is healthy.'],
+    [false, true, 'The server is healthy.'],
+  ])('is healthy only after set-up (%s), or as a demo (%s)', async (isFinished, isDemo, line) => {
+    const file = { state: 'confirmed', confirmedAt: null, isDemo };
+    const recovery = { isFinished, file, deadManSwitch: null, rootKey: 'here' };
+    const { code, stdout } = await tmWith(['status'], ({ url }) => {
+      if (url === '/readyz') return { body: { status: 'ok', checks: [] } };
+      return url === '/v1/recovery' ? { body: recovery } : page();
+    });
+    expect([code, stdout.split('\n')[1]]).toEqual([EXIT.ok, line]);
+  });
+
   test('takes a duration from the rounds where there is no incident', async () => {
     const round = (verdict: string, minutesAgo: number) => {
       const at = new Date(Date.now() - minutesAgo * 60_000).toISOString();
