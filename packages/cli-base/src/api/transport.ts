@@ -34,6 +34,8 @@ export interface ApiRequest {
   /** Error statuses to accept: `/readyz` lists its failing checks in a 503. */
   readonly expect?: readonly number[];
   readonly accept?: string;
+  /** Names in lower case. They replace the usual ones. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly lastEventId?: string | undefined;
   readonly signal?: AbortSignal;
   /** Takes what the server says beside a file whose bytes it cannot change. */
@@ -104,6 +106,7 @@ export async function open(
       ...(what.ifMatch !== undefined && { 'if-match': what.ifMatch }),
       ...(what.isNew === true && { 'if-none-match': '*' }),
       ...(what.lastEventId === undefined ? {} : { 'last-event-id': what.lastEventId }),
+      ...what.headers,
     },
     body: body === undefined ? null : JSON.stringify(body),
     signal: what.signal,

@@ -11,6 +11,7 @@ import { readLogins, writeLogins } from '../../../cli-base/src/api/logins.ts';
 import { readSettings } from '../../../cli-base/src/settings.ts';
 import { quick } from '../../../coordinator/test/support/api-client.ts';
 import { testNetwork } from '../../../coordinator/test/support/network.ts';
+import { openInvitations } from '../../src/commands/evidence/keys/invited/invitations.ts';
 import { programOf } from '../../src/commands/index.ts';
 import { runProgram } from '../../src/platform/run.ts';
 import { CapturedStream, scratchFolder, tm } from '../support/harness.ts';
@@ -100,6 +101,43 @@ test('a change names its server once, and a question does not', async () => {
     code: 0,
     stderr: 'No incident matches.\n',
   });
+});
+
+test('`plan` and `apply` name their server also in a script', async () => {
+  const { start, env } = await openLaptop();
+  const file = join(env.XDG_CONFIG_HOME, 'monitors.yaml');
+  await writeFile(
+    file,
+    JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors: [quick('cart')] }),
+  );
+  const script = { apiUrl: url, apiToken: token };
+  for (const verb of ['plan', 'apply'])
+    expect((await start([verb, file], script)).stderr.split('\n')[0]).toBe(`Server: ${url}`);
+  const deleted = await start(['monitors', 'delete', 'cart'], script);
+  expect(deleted).toMatchObject({ code: 0, stderr: expect.not.stringContaining('Server:') });
+});
+
+test('`api` sends headers, which a PATCH needs', async () => {
+  const { start, env } = await openLaptop(PROD);
+  const file = join(env.XDG_CONFIG_HOME, 'change.json');
+  await writeFile(file, '{"name":"The blog"}');
+  const patch = (...headers: string[]) =>
+    start(['api', 'monitors/blog', '-X', 'PATCH', '--input', file, '--print', 'name', ...headers]);
+  expect((await patch('-H', 'If-Match: *', '-H', 'X-Note: a')).stdout).toBe('The blog\n');
+  expect((await patch('-H', 'If-Match: "99"')).code).toBe(1);
+  for (const header of ['If-Match', 'A: b\r\nC: d'])
+    expect((await patch('-H', header)).stderr).toContain('must be NAME: VALUE');
+});
+
+test('invitations on a laptop are apart for each server, and create no data folder', async () => {
+  const { settings, env } = await openLaptop();
+  const data = join(env.XDG_CONFIG_HOME, 'data');
+  const at = (server: string) => openInvitations({ url: server, data }, settings);
+  const untilMs = Date.now() + 3_600_000;
+  await at(url).add({ region: 'west', id: 'a'.repeat(8), after: '0'.repeat(64), untilMs });
+  expect(await at(`${url}/`).list()).toHaveLength(1);
+  expect(await at(ELSEWHERE.url).list()).toEqual([]);
+  expect(existsSync(data)).toBe(false);
 });
 
 test('`api` sends a body, follows pages, and fails with the server’s error', async () => {

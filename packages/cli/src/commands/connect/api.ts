@@ -13,6 +13,7 @@ const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
 interface Options extends ApiOptions {
   readonly method?: ApiRequest['method'];
   readonly input?: string;
+  readonly header?: Record<string, string>;
   readonly paginate?: boolean;
   readonly print?: string;
 }
@@ -22,6 +23,7 @@ Examples:
   trustmonitor api /v1/system
   trustmonitor api 'incidents?state=open' --paginate --print monitor
   trustmonitor api -X PUT monitors/shop --input shop.json
+  trustmonitor api -X PATCH monitors/shop -H 'If-Match: *' --input change.json
 `;
 
 export function command({ settings, terminal }: Context): Command {
@@ -29,6 +31,7 @@ export function command({ settings, terminal }: Context): Command {
     .argument('<path>', 'such as /v1/monitors; without a leading slash, it follows /v1/', parsePath)
     .option('-X, --method <method>', 'default: GET, or POST with --input', parseMethod)
     .option('--input <file>', 'send this JSON file as the body; - for standard input')
+    .option('-H, --header <header>', 'send a header, such as "If-Match: *"; repeatable', addHeader)
     .addOption(
       new Option('--paginate', 'read all pages of a list, as one array').conflicts('input'),
     )
@@ -39,7 +42,7 @@ export function command({ settings, terminal }: Context): Command {
       const body = input === undefined ? undefined : await readBody(input);
       const send = transportTo(await locateApi(options, settings));
       const onGaps = (text: string) => terminal.say(printable(`Warning: ${text}`));
-      const request = { method, path, body, accept: '*/*', onGaps };
+      const request = { method, path, body, headers: options.header, accept: '*/*', onGaps };
       if (options.paginate !== true && print === undefined) {
         terminal.raw(await send(request));
         if (terminal.stdoutIsTerminal) terminal.print('');
@@ -62,6 +65,12 @@ function parseMethod(text: string): ApiRequest['method'] {
   const method = METHODS.find((one) => one === text.toUpperCase());
   if (method !== undefined) return method;
   throw new InvalidArgumentError(`It must be one of ${METHODS.join(', ')}.`);
+}
+
+function addHeader(text: string, headers: Options['header']): Record<string, string> {
+  const [, name, value = ''] = /^([\w-]+):([ -~]*)$/.exec(text) ?? [];
+  if (name === undefined) throw new InvalidArgumentError('It must be NAME: VALUE, in ASCII.');
+  return { ...headers, [name.toLowerCase()]: value.trim() };
 }
 
 async function readBody(file: string): Promise<unknown> {

@@ -8,6 +8,9 @@ import { CONTEXT_FLAGS } from '../input/options.ts';
 
 type Options = ApiOptions & { readonly context?: string };
 
+/** People read the output of these commands in a pipeline's log, which does not show its variables. */
+const REVIEWED = new Set(['plan', 'apply']);
+
 export async function chooseServer(command: Command, context: Context): Promise<void> {
   if (!command.options.some(({ flags }) => flags === CONTEXT_FLAGS)) return;
   const options = command.optsWithGlobals<Options>();
@@ -18,7 +21,8 @@ export async function chooseServer(command: Command, context: Context): Promise<
   }
   const { terminal } = context;
   // A script that has named its server itself gets no further output.
-  if (login === undefined && terminal.progressColumns() === null) return;
+  const isScript = login === undefined && terminal.progressColumns() === null;
+  if (isScript && !REVIEWED.has(command.name())) return;
   let isSaid = false;
   command.setOptionValue('onWrite', ({ origin, pathname }: URL) => {
     const url = origin + pathname.replace(/\/$/, '');

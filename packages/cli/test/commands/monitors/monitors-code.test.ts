@@ -60,7 +60,7 @@ describe('monitors as code', () => {
       },
     ]);
     expect(ran.stdout).toBe('   MONITOR  CHANGE\n+  shop     create\n');
-    expect(ran.stderr).toBe('\nPlan: 1 to create. Nothing was changed.\n');
+    expect(ran.stderr).toMatch(/^Server: \S+\n\nPlan: 1 to create\. Nothing was changed\.\n$/);
   });
 
   test('are applied', async () => {

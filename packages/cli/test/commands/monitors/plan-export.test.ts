@@ -206,10 +206,10 @@ monitors: [{ name: cart, url: '${HERE}', enabled: false, interval: ${n}m }]
      title: "v2" -> "v3"
      password: (not shown)
 `);
-  expect(stderr).toBe('\nPlan: 3 to update. Nothing was changed.\n');
+  expect(stderr).toBe(`Server: ${env.TM_URL}\n\nPlan: 3 to update. Nothing was changed.\n`);
   await write(2);
   const same = await tm(['plan', path], { env: { ...env, PIN: '12345678' } });
-  expect(same.stderr).toBe('Plan: 3 unchanged. Nothing was changed.\n');
+  expect(same.stderr).toBe(`Server: ${env.TM_URL}\nPlan: 3 unchanged. Nothing was changed.\n`);
 });
 
 test.each(['validate', 'plan', 'apply'])(
