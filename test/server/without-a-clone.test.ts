@@ -42,11 +42,13 @@ const { downloads, version } = (await api.call<DownloadsResource>('GET', '/v1/do
 const lineOf = (id: string): string => downloads.find((one) => one.id === id)!.command!;
 const invite = async (region: string) =>
   (await api.call<JoinTokenResource>('POST', '/v1/join-tokens', { region })).body;
-const whyNot = whyNoNamespaces(['socat', 'curl', 'tofu']);
+const whyNot =
+  findChromium() === null
+    ? 'there is no chromium here'
+    : whyNoNamespaces(['socat', 'curl', 'tofu']);
 
 describe.skipIf(because(whyNot ?? '', whyNot !== null))('on a bare machine', () => {
   let machine: BareMachine;
-  const access = { TM_URL: stack.url, TM_TOKEN: token };
   beforeAll(async () => {
     machine = new BareMachine();
     await machine.boot([stack.url, printer.url].map((url) => Number(new URL(url).port)));
@@ -75,7 +77,21 @@ describe.skipIf(because(whyNot ?? '', whyNot !== null))('on a bare machine', () 
     expect(await inode()).toBe(before);
     const { headers } = await fetch(`${stack.url}/install/node`, { method: 'HEAD' });
     expect(Number(headers.get('content-length'))).toBeLessThan(60e6);
-    expect(await machine.sh('trustmonitor agents', access)).toMatch(/^0 [^]*local-1/);
+  });
+
+  test('it logs in by a link that is approved in the console', async () => {
+    const browser = await startChromium(findChromium()!);
+    onTestFinished(() => browser.close());
+    const login = machine.sh(`trustmonitor login ${stack.url} --name prod 2> login.txt`);
+    const link = await until('the link', async () =>
+      /http\S+\/login\/\w{64}/.exec(await readFile(join(machine.root, 'root/login.txt'), 'utf8')),
+    );
+    const page = await browser.newPage();
+    const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
+    await page.goto(`${link[0]}#sign-in=${body.code}`);
+    await page.getByRole('button', { name: 'Approve sign-in' }).click();
+    expect(await login).toMatch(/^0 /);
+    expect(await machine.sh('trustmonitor agents')).toMatch(/^0 [^]*local-1/);
   });
 
   test('OpenTofu adds a region with its agent and a monitor, and the verifier accepts its outage', async () => {
@@ -106,13 +122,16 @@ describe.skipIf(because(whyNot ?? '', whyNot !== null))('on a bare machine', () 
          interval = "10s"
        }`,
     );
-    expect(await machine.sh('tofu init && tofu apply -auto-approve', access)).toMatch(/^0 /);
+    const created = await machine.sh('trustmonitor tokens add tofu --scope admin > tofu.token');
+    expect(created).toMatch(/^0 Server: prod /);
+    const apply = 'tofu init && TM_TOKEN=$(cat tofu.token) tofu apply -auto-approve';
+    expect(await machine.sh(apply, { TM_URL: stack.url })).toMatch(/^0 /);
     expect(await machine.sh('cat joined')).toMatch(/^0 ICMP checks need ping[^]*office votes/);
     await onServer('keys', 'vouch');
     printer.fail('all');
     await until('an incident', async () => (await api.incidents('printer')).data[0]);
     await expect
-      .poll(() => machine.sh('trustmonitor evidence printer -o outage.json', access), {
+      .poll(() => machine.sh('trustmonitor evidence printer -o outage.json'), {
         interval: 2_000,
       })
       .toMatch(/^0 /);
