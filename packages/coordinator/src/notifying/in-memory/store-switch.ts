@@ -8,6 +8,7 @@
  *
  * Where a step fails or a peer is not heard, people are paged twice rather than not at all.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DUTY_SHARD, type Keepalive } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { DecisionLoop } from '../../core/loop/decision-loop.ts';
@@ -43,6 +44,9 @@ import { inheritAcks } from '../alerts/verbs.ts';
 
 const STEP_MS = 500;
 const STOP_MS = 1_000;
+/** How long a stop or a reload waits for pages that are on their way. The next start waits as long. */
+const ARRIVAL_MS = 2_000;
+const ARRIVAL_POLL_MS = 50;
 /** Longer than the wait between two renewals of a lease. */
 const RENEWAL_MS = 5_000;
 /** As long as a lease lasts. */
@@ -202,6 +206,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   override async stop(): Promise<void> {
     await super.stop();
     await this.#answers.stop();
+    await this.#awaitArrivals();
     this.#peers.stop();
     await this.#end();
     if (this.deps.guard.hasRewound) this.deps.unstored.noteRewind(this.#snapshots.current);
@@ -293,11 +298,25 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     const episode = this.#episode;
     if (episode === null) return;
     this.#endingSince ??= now;
+    if ((await this.#settle(episode, peers)) || now - this.#endingSince >= this.#silenceMs / 2)
+      await this.#end();
+  }
+
+  /** A page whose arrival is not heard before the end is stored as unsent, and so is sent again. */
+  async #awaitArrivals(): Promise<void> {
+    const endsAt = performance.now() + ARRIVAL_MS;
+    while (this.#episode !== null && performance.now() < endsAt) {
+      if (await this.#settle(this.#episode, this.#peers.list())) return;
+      await sleep(ARRIVAL_POLL_MS);
+    }
+  }
+
+  /** Routes and sends what is left. Returns whether nothing is on its way. */
+  async #settle(episode: Episode, peers: readonly Presence[]): Promise<boolean> {
     if (isRoutedByPeer(peers)) episode.store.leaveStoredAlerts();
     await episode.flush();
     this.#send(episode);
-    if (episode.outbox.isSettled || now - this.#endingSince >= this.#silenceMs / 2)
-      await this.#end();
+    return episode.outbox.isSettled;
   }
 
   async #end(): Promise<void> {

@@ -1,4 +1,5 @@
 /** The database goes back under a running coordinator, or an earlier release has written over one that did. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobStatus } from '@trustmonitor/protocol';
 import { testPostgres } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
@@ -11,7 +12,7 @@ import { openDatabase } from '../../../src/platform/store/database.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
-import { startReceiver } from '../../support/receiver.ts';
+import { startReceiver, status } from '../../support/receiver.ts';
 import { newId } from '../../support/rows.ts';
 import { expectVerified } from '../../support/verify.ts';
 import { storedAlerts } from '../../../src/notifying/routing/stored-alerts.ts';
@@ -72,10 +73,10 @@ async function copyDatabase(): Promise<void> {
   await server.rows(`alter database ${DATABASE} allow_connections true`);
 }
 
-async function goBack(whileAway?: () => void): Promise<void> {
+async function goBack(whileAway?: () => unknown): Promise<void> {
   const starts = countLogs('ready');
   await server.rows(`drop database ${DATABASE} with (force)`);
-  whileAway?.();
+  await whileAway?.();
   await server.rows(`alter database ${DATABASE}_copy rename to ${DATABASE}`);
   await until('the reload', () => countLogs('ready') > starts);
 }
@@ -149,6 +150,9 @@ test('states, incidents and alerts that disagree in the stored data are repaired
   await until('no doubts', async () => (await sql.count('doubted_incident')) === 0);
 });
 
+/** The scripted agents do not answer the self-check, so it never leaves its start. */
+const WITH_MEMORY = { selfCheckTimes: { ...SELF_CHECK_TIMES, tickMs: 1_000, startMs: 3_600_000 } };
+
 /** Twice, because a run may have begun earlier. */
 async function alertsCopied(): Promise<void> {
   await network.stored();
@@ -166,11 +170,9 @@ test(
   'lost acknowledgements and escalations stand, also if their coordinator is lost too',
   { tags: 'scenario' },
   async () => {
-    // The scripted agents do not answer the self-check, so it never leaves its start.
-    const options = { selfCheckTimes: { ...SELF_CHECK_TIMES, tickMs: 1_000, startMs: 3_600_000 } };
     await network.stop();
-    const leader = await network.start({}, options);
-    await network.start({ httpPort }, options);
+    const leader = await network.start({}, WITH_MEMORY);
+    await network.start({ httpPort }, WITH_MEMORY);
     const second = { id: 'second', type: 'webhook', url: `${receiver.url}/second` };
     await api.call('PUT', '/v1/channels/second', { body: second });
     const escalate = [{ after: '1h', notify: ['second'] }];
@@ -215,5 +217,43 @@ test(
     for (const id of [acked, passed, lost, successor]) await lastStep(id, 'resolved');
     // A program hears every incident open. The escalation's channel hears nothing.
     expect(stepsOf(successor).filter((step) => step === 'opened')).toHaveLength(1);
+  },
+);
+
+test(
+  'a page from memory that is on its way at a reload is sent once',
+  { tags: ['scenario', 'long'] },
+  async () => {
+    await network.stop();
+    await network.start({ httpPort }, WITH_MEMORY);
+    const channel = { id: 'slow', type: 'webhook', url: `${receiver.url}/slow` };
+    await api.call('PUT', '/v1/channels/slow', { body: channel });
+    network.voteAll('late', 'up');
+    await api.create('late', { alerts: [{ notify: 'slow' }] });
+    await api.verdict('late', 'up');
+    await alertsCopied();
+    await copyDatabase();
+    await watch('forgotten', 'up');
+    // Scripted agents send no keepalives of their own.
+    await Promise.all(network.agents.map((agent) => agent.beat({ unrecorded: [] })));
+    const listTypes = () =>
+      receiver
+        .of('/hook/slow')
+        .flatMap(({ body }) => (body['topic'] === 'database.away' ? [] : body['type']));
+    const connections = countLogs('broker');
+    // The new parts connect to the broker, and stop the old ones about a second later.
+    receiver.react('/hook/slow', (...request) => {
+      void until('the new parts', () => countLogs('broker') > connections, undefined, 20)
+        .then(() => sleep(1_500))
+        .then(() => status(204)(...request));
+    });
+
+    await goBack(() => {
+      network.voteAll('late', 'down');
+      return until('the page', () => listTypes().length);
+    });
+
+    await until('the incident', () => listTypes().includes('incident.opened'));
+    expect(listTypes()).toEqual(['monitoring.failing', 'incident.opened']);
   },
 );
