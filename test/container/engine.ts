@@ -40,11 +40,10 @@ export async function openEngine() {
   await removeAll();
   const dockerfile = await readFile(join(ROOT, 'deploy/Dockerfile'), 'utf8');
   const node = `node:${/^ARG NODE=(.*)/m.exec(dockerfile)?.[1]}`;
-  await sh(
-    `'${import.meta.dirname}/stand-in-images.sh' ${node} ${/\bnats:\S+/.exec(dockerfile)?.[0]}`,
-  );
-  // The base of 0.3.0.
-  await sh(`podman tag ${node} node:26-slim`);
+  const nats = /\bnats:\S+/.exec(dockerfile)?.[0];
+  await sh(`'${import.meta.dirname}/stand-in-images.sh' ${node} ${nats}`);
+  // The bases that the previous release's Dockerfile names.
+  await sh(`podman tag ${node} node:26-slim; podman tag ${nats} nats:2.14.5-alpine3.22`);
 
   return {
     folder,

@@ -102,7 +102,7 @@ describe.skipIf(because('it needs chromium, nginx and caddy', isMissing))('/upti
     expect(page.url()).toBe(`${base}/status/${name}/`);
 
     await page.goto(`${base}/docs`);
-    await page.getByText('/v1/monitors').first().waitFor();
+    await page.getByText('/v1/monitors', { exact: true }).first().waitFor();
     expect(faults).toEqual([]);
   });
 });

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { isLongRun } from '../../support/long-run.ts';
 
 const PACKAGES =
-  'systemd,dbus,libpam-systemd,sudo,curl,iproute2,iputils-ping,procps,nftables,nats-server,pebble,postgresql-15';
+  'systemd,dbus,libpam-systemd,sudo,curl,iproute2,iputils-ping,procps,nftables,libatomic1,nats-server,pebble,postgresql-15';
 /** All that a machine starts before its services. */
 const AT_BOOT = [
   'systemd-journald.service',
