@@ -50,6 +50,8 @@ export function configure(
   const all = [...targets.values()];
   const having = (flag: keyof Watched) =>
     all.filter((one) => one[flag] === true).map(({ id }) => id);
+  // A copy, because delivery reads a turn's configuration after the night has gone on.
+  const planned = new Set(having('planned'));
   const routes = Object.entries(RULES).flatMap(([route, rule]) => [
     { match: { labels: { route, quiet: 'all' } }, ...rule, ...QUIET },
     { match: { labels: { route, quiet: 'some' } }, ...rule, ...BELOW_CRITICAL },
@@ -65,7 +67,7 @@ export function configure(
     revision: '',
     life: 'watched',
     monitor: select(one),
-    dependsOn: one.needs,
+    dependsOn: [...one.needs],
     settleMs: RECOVERS_WITHIN_MS,
     alerts: one.hasOwnAlerts ? OWN_ALERTS : null,
     rule: one.members.length === 0 ? null : { members: [...one.members], downWhen: 'all' },
@@ -104,7 +106,7 @@ export function configure(
         : { id, match: { monitors: [id] }, reason: '', fromMs: 0, untilMs },
     ),
     mutesOf: ({ id }) =>
-      targets.get(id)?.planned ? [{ kind: 'maintenance', by: id, why: '', ...ALWAYS }] : [],
+      planned.has(id) ? [{ kind: 'maintenance', by: id, why: '', ...ALWAYS }] : [],
     regionsOut: new Map(having('isDrained').map((id) => [`near-${id}`, 'it is drained'])),
   };
 }
