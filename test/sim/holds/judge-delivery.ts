@@ -48,14 +48,23 @@ function* sendsOnce(_: Night, { queued, arrived }: Delivered) {
     if (left.get(name(one))?.pop() === undefined) yield `sent twice: ${name(one)}`;
 }
 
-/** At the end, nothing is open at the pager. Any other inbox has each end that was queued for it, unless it never had the opening. */
+/**
+ * At the end, nothing is open at the pager. Any other inbox has each end that was queued for it, unless it never had the opening.
+ * The outages of a flapping monitor are one episode to a person, so the end of the episode ends a page that was retried within it.
+ */
 function* closesWhatItOpened(_: Night, { queued, arrived }: Delivered) {
   const findLast = (all: readonly Arrival[]) =>
     new Map(all.filter(({ action }) => action !== 'acknowledge').map((one) => [nameKey(one), one]));
   const owed = findLast(queued);
-  for (const [name, { action, inbox }] of findLast(arrived))
-    if (action === 'open' && (inbox === 'pager' || owed.get(name)?.action === 'close'))
-      yield `left open: ${name}`;
+  const last = findLast(arrived);
+  const hasEpisodeEnded = (page: Arrival): boolean => {
+    const end = last.get(nameKey({ ...page, key: `flapping/${page.names[0]}` }));
+    return wakes(page) && end?.action === 'close' && end.atMs >= page.atMs;
+  };
+  for (const [name, one] of last) {
+    const isEndOwed = owed.get(name)?.action === 'close' && !hasEpisodeEnded(one);
+    if (one.action === 'open' && (one.inbox === 'pager' || isEndOwed)) yield `left open: ${name}`;
+  }
 }
 
 /** In a chat, nothing that was queued before a group's all-clear says "down" after it. */
