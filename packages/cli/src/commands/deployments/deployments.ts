@@ -90,7 +90,7 @@ function listCommand(context: Context): Command {
     .description('list deployments, newest first')
     .option('-s, --service <name>', 'filter by service')
     .option('--from <time>', 'deployed at this time or later: a day, or a time in UTC')
-    .option('--to <time>', 'deployed before it')
+    .option('--to <time>', 'deployed before this time, or on this day at the latest')
     .option('-n, --limit <count>', 'maximum number', positiveInteger, 20)
     .action(async (options: ListOptions) => {
       const { service, limit } = options;

@@ -18,7 +18,7 @@ export function command(context: Context): Command {
   return withApiData(new Command('dora'))
     .requiredOption('-s, --service <name>', 'the service')
     .option('--from <time>', 'a day, or a time in UTC (30 days before the end)')
-    .option('--to <time>', 'end of the period, exclusive (now)')
+    .option('--to <time>', 'the end; a date includes that day (now)')
     .option('--window <duration>', 'how long an incident follows a deployment (1h)')
     .action(async (options: Options) => {
       const { service, window } = options;

@@ -6,7 +6,7 @@ import { connectApi } from '@trustmonitor/cli-base/api/client';
 import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi } from '../../platform/input/options.ts';
-import { timeOf } from '../../platform/input/times.ts';
+import { readEnd, timeOf } from '../../platform/input/times.ts';
 import { refuseTerminal, writeOutput } from '../../platform/output/write-output.ts';
 import { warnOn, whenWitnessed, warnOfUnvouched, smallOption } from './evidence.ts';
 
@@ -35,7 +35,7 @@ export function command(context: Context): Command {
     )
     .addOption(new Option('--month <month>', 'a month (2026-01)').conflicts(['from', 'to']))
     .option('--from <time>', 'a day (2026-01-31, UTC) or a time (2026-01-31T12:00:00Z)')
-    .option('--to <time>', 'the same; the period ends before it')
+    .option('--to <time>', 'the end, in the same forms; a date includes that day')
     .option('--timezone <zone>', "of the month and the PDF's times (default: UTC)")
     .option('--status-page <status-page>', 'address the PDF to the owner of this status page')
     .addOption(
@@ -100,7 +100,7 @@ function requireSubject({ monitor, group, client, format = 'pdf' }: Options): vo
 function periodOf({ month, from, to }: Options): { month: string } | { from: string; to: string } {
   if (month !== undefined) return { month };
   if (from !== undefined && to !== undefined)
-    return { from: timeOf(from, '--from'), to: timeOf(to, '--to') };
+    return { from: timeOf(from, '--from'), to: readEnd(to) };
   throw new TrustMonitorError('config.invalid', 'a report needs --month, or both --from and --to', {
     where: from === undefined ? '--from' : '--to',
     hint: 'such as --month 2026-01',

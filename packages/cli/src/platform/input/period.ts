@@ -10,7 +10,7 @@ export interface PeriodOptions {
 export function withPeriod(command: Command): Command {
   return command
     .option('--from <time>', 'such as 02:00 (local), 7d (ago), 2026-01-31 or 2026-01-31T12:00Z')
-    .option('--to <time>', 'the end of the period, in the same forms (default: now)')
+    .option('--to <time>', 'the end, in the same forms; a date includes that day (default: now)')
     .addOption(new Option('--csv', 'print CSV, for a spreadsheet').conflicts('json'));
 }
 

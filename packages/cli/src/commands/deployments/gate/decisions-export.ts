@@ -10,7 +10,7 @@ import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
 import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { EXIT } from '@trustmonitor/cli-base/exit';
-import { timeOf } from '../../../platform/input/times.ts';
+import { readEnd, timeOf } from '../../../platform/input/times.ts';
 import { trustedRing } from '@trustmonitor/auditor/log/trust';
 import { writeOutput } from '../../../platform/output/write-output.ts';
 import { formatDecisions, type Requester } from './decisions-document.ts';
@@ -31,7 +31,7 @@ const CLOCK_SKEW_MS = 600_000;
 
 export async function exportDecisions(options: Options, context: Context): Promise<void> {
   const { settings, terminal } = context;
-  const to = options.to === undefined ? new Date() : new Date(timeOf(options.to, '--to'));
+  const to = options.to === undefined ? new Date() : new Date(readEnd(options.to));
   const from = options.from ?? new Date(to.getTime() - DEFAULT_PERIOD_MS).toISOString();
   const period = { from: timeOf(from, '--from'), to: to.toISOString() };
   const of = options.service === undefined ? {} : { service: options.service };

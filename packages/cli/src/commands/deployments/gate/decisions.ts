@@ -9,7 +9,7 @@ export function command(context: Context): Command {
     .description('export gate decisions as Markdown')
     .option('-s, --service <name>', 'filter by service')
     .option('--from <time>', 'a day, or a time in UTC (30 days before the end)')
-    .option('--to <time>', 'end of the period, exclusive (now)')
+    .option('--to <time>', 'the end; a date includes that day (now)')
     .option('--verify', 'verify every signature against the pinned root')
     .option(...knownRootOption)
     .option('-o, --out <file>', 'write to a file')
