@@ -74,8 +74,25 @@ function endBy(toMs: number, lengthMs: number, nowMs: number): Period {
 
 const toWholeMinute = (nowMs: number): number => Math.ceil(nowMs / MINUTE_MS) * MINUTE_MS;
 
+const isMidnight = (at: Date): boolean => new Date(at).setHours(0, 0, 0, 0) === at.getTime();
+const countMonths = (at: Date): number => 12 * at.getFullYear() + at.getMonth();
+
+/** As many whole months or days before or after it, in the reader's zone. Null unless both ends are midnights. */
+function stepByCalendar({ fromMs, toMs }: FixedPeriod, direction: -1 | 1): FixedPeriod | null {
+  const [from, to] = [new Date(fromMs), new Date(toMs)];
+  if (!isMidnight(from) || !isMidnight(to)) return null;
+  const isMonths = from.getDate() === 1 && to.getDate() === 1;
+  const months = isMonths ? direction * (countMonths(to) - countMonths(from)) : 0;
+  const days = isMonths ? 0 : direction * Math.round((toMs - fromMs) / DAY_MS);
+  const move = (at: Date): number =>
+    new Date(at.getFullYear(), at.getMonth() + months, at.getDate() + days).getTime();
+  return { fromMs: move(from), toMs: move(to) };
+}
+
 /** The period of the same length before or after it. */
 export function stepPeriod(period: Period, direction: -1 | 1, nowMs: number): Period {
+  const whole = isPreset(period) ? null : stepByCalendar(period, direction);
+  if (whole !== null && whole.fromMs >= 0 && whole.fromMs < nowMs) return whole;
   const { fromMs, toMs } = fixPeriod(period, toWholeMinute(nowMs));
   return endBy(toMs + direction * (toMs - fromMs), toMs - fromMs, nowMs);
 }
@@ -95,7 +112,12 @@ export function surround(fromMs: number, toMs: number): FixedPeriod {
   };
 }
 
-/** `last 24 hours`, or `12 Mar, 01:00 to 04:00` in the reader's zone. */
+const ZONE = { timeZoneName: 'short' } as const;
+
+const nameZone = (at: Date): string =>
+  new Intl.DateTimeFormat('en-GB', ZONE).formatToParts(at).at(-1)?.value ?? '';
+
+/** `last 24 hours`, or `12 Mar, 01:00 to 04:00` in the reader's zone. Hours across a change of the clocks name their zones. */
 export function describePeriod(period: Period, nowMs: number): string {
   if (isPreset(period)) return PRESETS[period].words;
   const [from, to] = [new Date(period.fromMs), new Date(period.toMs)];
@@ -104,5 +126,7 @@ export function describePeriod(period: Period, nowMs: number): string {
     SHORT_DATE.format(at) +
     (at.getFullYear() === new Date(nowMs).getFullYear() ? '' : ` ${at.getFullYear()}`);
   const endDay = day(from) === day(to) ? '' : `${day(to)}, `;
-  return `${day(from)}, ${clock.format(from)} to ${endDay}${clock.format(to)}`;
+  const needsZones = endDay === '' && from.getTimezoneOffset() !== to.getTimezoneOffset();
+  const time = (at: Date): string => clock.format(at) + (needsZones ? ` ${nameZone(at)}` : '');
+  return `${day(from)}, ${time(from)} to ${endDay}${time(to)}`;
 }

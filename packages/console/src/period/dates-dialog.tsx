@@ -12,8 +12,17 @@ import { setPeriod } from './use-period.ts';
 const toLocal = (ms: number): string =>
   new Date(ms - new Date(ms).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
 
-function readDates(from: string, to: string): FixedPeriod {
-  const [fromMs, toMs] = [new Date(from).getTime(), new Date(to).getTime()];
+/** An unchanged field keeps its instant, because one hour of the year has the same local times twice. */
+const readLocal = (text: string, shownMs: number): number =>
+  text === toLocal(shownMs) ? shownMs : new Date(text).getTime();
+
+const toWholeMinutes = ({ fromMs, toMs }: FixedPeriod): FixedPeriod => ({
+  fromMs: Math.floor(fromMs / MINUTE_MS) * MINUTE_MS,
+  toMs: Math.ceil(toMs / MINUTE_MS) * MINUTE_MS,
+});
+
+function readDates(from: string, to: string, shown: FixedPeriod): FixedPeriod {
+  const [fromMs, toMs] = [readLocal(from, shown.fromMs), readLocal(to, shown.toMs)];
   if (!(fromMs >= 0)) throw new Error('Choose a start in 1970 or later.');
   if (!(fromMs < toMs)) throw new Error('Choose an end that is after the start.');
   if (fromMs >= serverNow()) throw new Error('Choose a start that is in the past.');
@@ -26,11 +35,12 @@ interface DatesProps {
 }
 
 export function DatesDialog({ period, onClose }: DatesProps) {
-  const [from, setFrom] = useState(() => toLocal(fixPeriod(period, serverNow()).fromMs));
-  const [to, setTo] = useState(() => toLocal(fixPeriod(period, serverNow()).toMs + MINUTE_MS - 1));
+  const [shown] = useState(() => toWholeMinutes(fixPeriod(period, serverNow())));
+  const [from, setFrom] = useState(toLocal(shown.fromMs));
+  const [to, setTo] = useState(toLocal(shown.toMs));
   const show = (): Promise<void> =>
     Promise.resolve().then(() => {
-      setPeriod(readDates(from, to));
+      setPeriod(readDates(from, to, shown));
       onClose();
     });
   const field = { type: 'datetime-local', max: '9999-01-01T00:00', required: true };
