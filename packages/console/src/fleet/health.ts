@@ -67,9 +67,12 @@ export function judgeAll(
   if (regions.length === 0) return { tone: 'pending', words: 'No regions yet' };
   const failing = new Set(findRegionalFailures(monitors).flatMap((one) => one.regions));
   const down = countDownEverywhere(monitors);
-  const unwell = regions
-    .filter((one) => !['up', 'paused'].includes(judgeRegion(one, agents).tone))
-    .map(({ region }) => region);
+  const listRegions = (has: (tone: Health['tone']) => boolean): string[] =>
+    regions.filter((one) => has(judgeRegion(one, agents).tone)).map(({ region }) => region);
+  const drained = listRegions((tone) => tone === 'paused');
+  if (drained.length === regions.length)
+    return { tone: 'unknown', words: 'All regions are drained' };
+  const unwell = listRegions((tone) => tone !== 'up' && tone !== 'paused');
   const problems: Health[] = [];
   if (down > 0) {
     const where = failing.size > 0 ? ' everywhere' : ', and no region disagrees';
@@ -80,8 +83,10 @@ export function judgeAll(
   if (unwell.length > 0)
     problems.push({ tone: 'degraded', words: `Agent problems in ${nameRegions(unwell)}` });
   const [worst] = problems;
-  if (worst === undefined) return { tone: 'up', words: 'All regions are healthy' };
-  return { tone: worst.tone, words: problems.map(({ words }) => words).join(' · ') };
+  if (worst !== undefined)
+    return { tone: worst.tone, words: problems.map(({ words }) => words).join(' · ') };
+  if (drained.length === 0) return { tone: 'up', words: 'All regions are healthy' };
+  return { tone: 'up', words: `Drained: ${nameRegions(drained)} · All others are healthy` };
 }
 
 /** For a monitor that names no regions and no quorum. Regions at one provider have one vote. */

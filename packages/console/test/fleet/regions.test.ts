@@ -72,6 +72,17 @@ test('the headline tells the targets’ faults from the agents’', () => {
   expect(headline(everywhere)).toBe('1 monitor down, and no region disagrees');
 });
 
+test('a drained region is not called healthy', () => {
+  const drained = (name: string) => region(name, { drain: {} as RegionResource['drain'] });
+  expect(judgeAll(NAMES.map(drained), [], [])).toEqual({
+    tone: 'unknown',
+    words: 'All regions are drained',
+  });
+  expect(judgeAll([...THREE, drained('sa')], [], []).words).toBe(
+    'Drained: sa · All others are healthy',
+  );
+});
+
 test('no problem hides another in the headline, and the worst comes first', () => {
   const regions = [...THREE, region('office', { private: true, alive: 0 })];
   const monitors = [monitor('a', 'down', 'up', 'up'), monitor('b', 'down', 'down', 'down')];
