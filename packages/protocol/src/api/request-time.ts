@@ -3,9 +3,13 @@ import { cleanedBy } from '../parsing/text.ts';
 import { Instant } from '../values/time-schemas.ts';
 import { formatTimestamp, parseInstant } from '../values/time.ts';
 
+/** PostgreSQL has no year 0, and a later year than 9999 has no RFC 3339 form. */
+const STORABLE = /^(?!0000)\d{4}-/;
+
 export const RequestTime = (description?: string) =>
   cleanedBy(Instant(description), (text) => {
     const ms = parseInstant(text);
-    // The schema then refuses it, and shows the form.
-    return ms === null ? '' : formatTimestamp(ms);
+    const time = ms === null ? '' : formatTimestamp(ms);
+    // The schema refuses the empty text, and shows the form.
+    return STORABLE.test(time) ? time : '';
   });

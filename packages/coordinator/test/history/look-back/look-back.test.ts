@@ -140,6 +140,9 @@ test.each([
   ['from=0001-01-01T00:00Z&to=9999-01-01T00:00Z', 200],
   [between(NOW_MS, NOW_MS), 422],
   ['from=02:00', 422],
+  ['from=0000-01-01T00:00:00Z', 422],
+  ['from=0001-01-01T00:00%2B01:00', 422],
+  ['from=2026-01-01T00:00Z&to=9999-12-31T23:00-05:00', 422],
 ])('%s is answered with %i', async (query, status) => {
   for (const path of ['monitors/shop/period?', 'monitors/shop/results?', 'alerts?state=resolved&'])
     expect((await api.call('GET', `/v1/${path}${query}`)).status, path).toBe(status);
