@@ -122,7 +122,8 @@ describe('the console', async () => {
   }
 
   test('signs in with a single-use link, and hides the secret from the URL and scripts', async () => {
-    await page.goto(`${api.url}/incidents`);
+    // The link is then pasted into this tab, which changes only its hash.
+    await page.goto(`${api.url}/`);
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     await page.getByRole('link', { name: 'Sign in with Acme' }).waitFor();
     figures['first-contentful-paint'] = await until('the first paint', () =>

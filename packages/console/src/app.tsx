@@ -80,6 +80,12 @@ function Console() {
     window.addEventListener(SIGNED_OUT, leave);
     return () => window.removeEventListener(SIGNED_OUT, leave);
   }, []);
+  // A sign-in link that is pasted into this tab changes only the hash, and loads no page.
+  useEffect(() => {
+    if (state.is !== 'signed-out') return;
+    window.addEventListener('hashchange', start);
+    return () => window.removeEventListener('hashchange', start);
+  }, [state.is]);
   useEffect(() => {
     if (state.is === 'signed-in') liveFeed.open();
     else forgetSession();
