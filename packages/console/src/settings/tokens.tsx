@@ -21,7 +21,7 @@ export function Tokens({ mayWrite }: { readonly mayWrite: boolean }) {
           <Token key={token.id} token={token} mayWrite={mayWrite} reload={tokens.reload} />
         ))}
       </ul>
-      {mayWrite && <NewToken onCreated={tokens.reload} />}
+      {mayWrite && <NewToken tokens={tokens.data ?? []} onCreated={tokens.reload} />}
     </Section>
   );
 }
@@ -33,7 +33,7 @@ interface TokenProps {
 }
 
 function Token({ token, mayWrite, reload }: TokenProps) {
-  const { id, name, scopes, state, expiresAt, lastUsedAt } = token;
+  const { id, name, scopes, team, state, expiresAt, lastUsedAt } = token;
   return (
     <li>
       <div className="grow">
@@ -42,7 +42,8 @@ function Token({ token, mayWrite, reload }: TokenProps) {
         </b>{' '}
         {state !== 'active' && <span className="tag">{state}</span>}
         <p className="muted">
-          {scopes.join(', ')} ·{' '}
+          {scopes.join(', ')}
+          {team !== undefined && ` for the team ${team}`} ·{' '}
           {lastUsedAt === null ? (
             'never used'
           ) : (
@@ -107,11 +108,17 @@ const LIFETIMES = [
   ['365', 'a year'],
 ] as const;
 
-function NewToken({ onCreated }: { readonly onCreated: () => void }) {
+interface NewTokenProps {
+  readonly tokens: readonly TokenResource[];
+  readonly onCreated: () => void;
+}
+
+function NewToken({ tokens, onCreated }: NewTokenProps) {
   const [name, setName] = useState('');
   const [kind, setKind] = useState<Kind>('read');
   const [days, setDays] = useState<(typeof LIFETIMES)[number][0]>('90');
   const [made, setMade] = useState<CreatedToken | null>(null);
+  const hasEnded = tokens.some(({ id, state }) => id === made?.id && state !== 'active');
   const submit = async (): Promise<void> => {
     const expiresAt =
       days === '' ? null : new Date(serverNow() + Number(days) * DAY_MS).toISOString();
@@ -128,7 +135,7 @@ function NewToken({ onCreated }: { readonly onCreated: () => void }) {
         <Select label="Expires" value={days} options={LIFETIMES} onValue={setDays} />
         <Submit className="">Create token</Submit>
       </ActionForm>
-      {made !== null && (
+      {made !== null && !hasEnded && (
         <>
           <p>Copy it now. You won’t see it again.</p>
           <Copyable text={made.token} label="the token" />
