@@ -138,7 +138,9 @@ async function requireQuorums(
   throw new TrustMonitorError(
     'drain.too_few',
     `without ${region} ${what} could not be judged: ${shown}`,
-    { hint: 'Wait until other regions vote again, lower the quorum, or force it.' },
+    {
+      hint: 'Wait until other regions vote again, lower the quorum, or run the command with --force.',
+    },
   );
 }
 
@@ -160,7 +162,7 @@ async function requireOther(
     'drain.too_few',
     `no other agent of ${region} is alive to take the jobs of ${name}`,
     {
-      hint: `Drain the region ${region} instead, so that checks do not wait for its vote, or force it.`,
+      hint: `Drain the region ${region} instead, so that checks do not wait for its vote, or run the command with --force.`,
     },
   );
 }
