@@ -22,7 +22,7 @@ export { importHurl } from './requests/hurl.ts';
 export { importList, type SourceFile } from './list/list.ts';
 export { isSqlDump, openSqlDump } from './kuma/dump.ts';
 export { readKumaHistory, type VisitRows } from './kuma/history.ts';
-export { placeHistories } from './place-histories.ts';
+export { addressOf, placeHistories } from './place-histories.ts';
 export type { SqliteFile } from './sqlite/file.ts';
 export { isSqlite } from './sqlite/pages.ts';
 export { openSqlite } from './sqlite/tables.ts';

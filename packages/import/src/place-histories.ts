@@ -42,11 +42,12 @@ export function placeHistories(
   return { placed, refused };
 }
 
-function addressOf(target: object): string | null {
+/** A monitor's URL or host, in a form that can be compared. */
+export function addressOf(target: object): string | null {
   if ('host' in target && typeof target.host === 'string') return target.host.toLowerCase();
   if (!('url' in target) || typeof target.url !== 'string') return null;
   // A stored address may be normalized, and an imported one is as it was written.
-  return target.url
+  return (URL.parse(target.url)?.href ?? target.url)
     .replace(/^[^/]*\/\/[^/?#]*/, (origin) => origin.toLowerCase().replace(/:(?:80|443)$/, ''))
     .replace(/\/(?=\?|$)/, '');
 }

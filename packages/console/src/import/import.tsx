@@ -1,7 +1,7 @@
 /** Import of monitors files, lists and the files of other tools, which are read in the browser. */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { get, getAll, hasStatus } from '../api/client.ts';
+import { getAll, hasStatus } from '../api/client.ts';
 import { findOwnFiles, type OwnFiles } from './own-files.ts';
 import { OwnReview } from './own-review.tsx';
 import type { Existing } from './plan.ts';
@@ -104,13 +104,18 @@ function withHint(error: unknown): never {
 }
 
 async function readExisting(): Promise<Existing> {
-  const [{ data }, channel, maintenance, page] = await Promise.all([
-    get('/v1/uptime'),
+  const [monitors, channel, maintenance, page] = await Promise.all([
+    getAll('/v1/monitors', Infinity),
     idsAt('/v1/channels'),
     idsAt('/v1/maintenance'),
     idsAt('/v1/status-pages'),
   ]);
-  return { monitor: new Set(data.map(({ monitor }) => monitor)), channel, maintenance, page };
+  return {
+    monitor: new Map(monitors.map(({ id, name, spec }) => [id, { ...spec, name }])),
+    channel,
+    maintenance,
+    page,
+  };
 }
 
 async function idsAt(

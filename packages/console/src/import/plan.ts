@@ -2,23 +2,26 @@
 import {
   checkKindOf,
   IMPORT_OWNER,
-  newIdOf,
-  slugOf,
   testedFields,
   type ChannelInput,
   type FiledMonitor,
   type MaintenanceInput,
   type PlanInput,
+  type StatusPage,
 } from '@trustmonitor/protocol';
 import { selectorBatches } from '../model/selector.ts';
+import { freeId, placeMonitors, type StoredTarget } from './place-monitors.ts';
 import type { Source } from './read-files.ts';
 
 /** Ids that are taken. */
-export type Existing = Readonly<
-  Record<'monitor' | 'channel' | 'maintenance' | 'page', ReadonlySet<string>>
->;
+export interface Existing extends Readonly<
+  Record<'channel' | 'maintenance' | 'page', ReadonlySet<string>>
+> {
+  readonly monitor: ReadonlyMap<string, StoredTarget>;
+}
 
 export interface Candidate<T> {
+  /** Its id in the files. `spec` has its id on the server. */
   readonly id: string;
   readonly spec: T;
   /** Labels of the values that are missing from the files. */
@@ -43,7 +46,6 @@ export function candidatesOf(
   typed: ReadonlyMap<string, string>,
 ): Candidates {
   function candidateOf<T>(of: 'monitor' | 'channel', id: string, written: T): Candidate<T> {
-    if (existing[of].has(id)) return { id, spec: written, asks: [], state: 'exists' };
     const asks = new Set<string>();
     const ask = (label: string): string => {
       asks.add(label);
@@ -65,15 +67,49 @@ export function candidatesOf(
     const isComplete = [...asks].every((label) => (typed.get(label) ?? '') !== '');
     return { id, spec, asks: [...asks], state: isComplete ? 'ready' : 'incomplete' };
   }
+  const filled = source.imported.monitors.map((one) => candidateOf('monitor', one.id ?? '', one));
+  const places = placeMonitors(
+    filled.map(({ spec }) => spec),
+    existing.monitor,
+  );
+  const placeOf = (id: string): string => places.get(id) ?? id;
   return {
-    monitors: source.imported.monitors.map((one) => {
-      const { id = '', name = id } = one;
-      // An earlier release's import split the name at its accents.
-      const isEarlier = id === newIdOf(name) && existing.monitor.has(slugOf(name));
-      return candidateOf('monitor', isEarlier ? slugOf(name) : id, one);
+    monitors: filled.map((one) => {
+      const { members } = one.spec;
+      const id = placeOf(one.id);
+      const spec = {
+        ...one.spec,
+        id,
+        ...(Array.isArray(members) && { members: members.map(placeOf) }),
+      };
+      return { ...one, spec, ...(existing.monitor.has(id) && EXISTS) };
     }),
-    channels: source.imported.channels.map((one) => candidateOf('channel', one.id, one)),
+    channels: source.imported.channels.map((spec) =>
+      existing.channel.has(spec.id)
+        ? { id: spec.id, spec, ...EXISTS }
+        : candidateOf('channel', spec.id, spec),
+    ),
   };
+}
+
+const EXISTS = { asks: [], state: 'exists' } as const;
+
+const serverIdOf = ({ id, spec }: Candidate<FiledMonitor>): string => spec.id ?? id;
+
+/** The status pages that do not exist yet, with their monitors by the ids on the server. */
+export function pagesOf(
+  { imported }: Source,
+  { monitors }: Candidates,
+  existing: Existing,
+): StatusPage[] {
+  const places = new Map(monitors.map((one) => [one.id, serverIdOf(one)]));
+  const place = (key: string, value: unknown): unknown =>
+    key === 'monitors' && Array.isArray(value)
+      ? value.map((id: string) => places.get(id) ?? id)
+      : value;
+  return imported.statusPages
+    .filter(({ id }) => !existing.page.has(id))
+    .map((page) => JSON.parse(JSON.stringify(page), place) as StatusPage);
 }
 
 /** The body of `POST /v1/apply`. A separate owner protects it from `apply --prune` of a monitors file. */
@@ -84,12 +120,16 @@ export function planOf(
 ): PlanInput {
   const notified = new Set([...existing.channel, ...channels.map(({ id }) => id)]);
   const monitors = narrowMembers(chosen, existing);
-  const ids = monitors.map(({ id }) => id);
   const windows = [
-    ...imported.maintenance.flatMap((window) => narrowed(window, ids)),
-    ...monitors.flatMap(({ id, spec }) =>
-      (spec.maintenance ?? []).map((window) => ({ ...window, id, selector: { monitors: [id] } })),
-    ),
+    ...imported.maintenance.flatMap((window) => narrowed(window, monitors)),
+    ...monitors.flatMap((one) => {
+      const id = serverIdOf(one);
+      return (one.spec.maintenance ?? []).map((window) => ({
+        ...window,
+        id,
+        selector: { monitors: [id] },
+      }));
+    }),
   ];
   const taken = new Set(existing.maintenance);
   return {
@@ -109,7 +149,7 @@ export function planOf(
 
 /** A composite can name only the monitors that are imported with it, or exist. */
 function narrowMembers(chosen: Candidates['monitors'], existing: Existing): Candidates['monitors'] {
-  const known = new Set([...existing.monitor, ...chosen.map(({ id }) => id)]);
+  const known = new Set([...existing.monitor.keys(), ...chosen.map(serverIdOf)]);
   return chosen.flatMap((one) => {
     if (!Array.isArray(one.spec.members)) return one;
     const members = one.spec.members.filter((id) => known.has(id));
@@ -118,19 +158,14 @@ function narrowMembers(chosen: Candidates['monitors'], existing: Existing): Cand
 }
 
 /** An imported window for "all monitors" must not mute existing ones. */
-function narrowed(window: MaintenanceInput, ids: readonly string[]): MaintenanceInput[] {
-  const own = ids.filter((id) => window.selector.monitors?.includes(id) ?? true);
+function narrowed(window: MaintenanceInput, chosen: Candidates['monitors']): MaintenanceInput[] {
+  const own = chosen
+    .filter(({ id }) => window.selector.monitors?.includes(id) ?? true)
+    .map(serverIdOf);
   return selectorBatches(own).map((monitors) => ({
     ...window,
     selector: { ...window.selector, monitors },
   }));
-}
-
-function freeId(wanted: string, taken: Set<string>): string {
-  let id = wanted;
-  for (let i = 2; taken.has(id); i++) id = `${wanted.slice(0, 56)}-${i}`;
-  taken.add(id);
-  return id;
 }
 
 /** A one-off check for the monitor. Null if it is paused, or no agent probes it. */

@@ -4,7 +4,14 @@ import { placeHistories, summaryOf } from '@trustmonitor/import';
 import type { PlanInput, StatusPage } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
 import { Unchecked, ApiProblem, getAll, putVersioned, write } from '../api/client.ts';
-import { candidatesOf, planOf, type Candidate, type Existing } from './plan.ts';
+import {
+  candidatesOf,
+  pagesOf,
+  planOf,
+  type Candidate,
+  type Candidates,
+  type Existing,
+} from './plan.ts';
 import type { Source } from './read-files.ts';
 import { asError } from '../model/errors.ts';
 import { toggled } from '../model/sets.ts';
@@ -43,7 +50,7 @@ export function ImportReview({ source, existing, onCancel }: ReviewProps) {
   const { monitors, channels } = all;
   const chosen = { monitors: kept(monitors, noMonitors), channels: kept(channels, noChannels) };
   const plan = planOf(source, chosen, existing);
-  const pages = source.imported.statusPages.filter(({ id }) => !existing.page.has(id));
+  const pages = pagesOf(source, all, existing);
   const chosenPages = pages.filter(({ id }) => published.has(id));
   const windows = plan.maintenance?.length ?? 0;
   return (
@@ -60,7 +67,7 @@ export function ImportReview({ source, existing, onCancel }: ReviewProps) {
               type="button"
               className="primary"
               disabled={act.isBusy || plan.monitors.length === 0}
-              onClick={() => act.run(() => apply(plan, chosenPages, source))}
+              onClick={() => act.run(() => apply(plan, chosen, chosenPages, source))}
             >
               Import {plural(plan.monitors.length, 'monitor')}
             </button>
@@ -162,7 +169,12 @@ export function MissingValues({ labels, aside, onValue }: MissingProps) {
   );
 }
 
-async function apply(plan: PlanInput, pages: readonly StatusPage[], source: Source): Promise<void> {
+async function apply(
+  plan: PlanInput,
+  chosen: Candidates,
+  pages: readonly StatusPage[],
+  source: Source,
+): Promise<void> {
   await write('POST', '/v1/apply', new Unchecked(plan)).catch((error: unknown) => {
     throw error instanceof ApiProblem ? withNames(error, plan) : error;
   });
@@ -173,7 +185,7 @@ async function apply(plan: PlanInput, pages: readonly StatusPage[], source: Sour
         sentences.push(`${page.title} was not published: ${asError(error).message}.`),
     );
   }
-  await addHistory(plan, source).catch((error: unknown) =>
+  await addHistory(plan, chosen, source).catch((error: unknown) =>
     sentences.push(`Their history is incomplete: ${asError(error).message}.`),
   );
   showToast(sentences.join(' '));
@@ -181,13 +193,27 @@ async function apply(plan: PlanInput, pages: readonly StatusPage[], source: Sour
 }
 
 /** Throws for those that have no place, after it has added the others. */
-async function addHistory(plan: PlanInput, { imported, readHistory }: Source): Promise<void> {
+async function addHistory(
+  plan: PlanInput,
+  { monitors }: Candidates,
+  { readHistory }: Source,
+): Promise<void> {
   const histories = await readHistory?.();
   if (histories === undefined || histories.size === 0) return;
   const ids = new Set(plan.monitors.map(({ id }) => id));
-  const chosen = imported.monitors.filter(({ id }) => ids.has(id));
+  const chosen = monitors.filter(({ spec }) => ids.has(spec.id));
+  const byServerId = new Map(
+    chosen.flatMap(({ id, spec }) => {
+      const history = histories.get(id);
+      return history === undefined ? [] : [[spec.id ?? id, history] as const];
+    }),
+  );
   const stored = await getAll('/v1/monitors', Infinity);
-  const { placed, refused } = placeHistories(histories, chosen, stored);
+  const { placed, refused } = placeHistories(
+    byServerId,
+    chosen.map(({ spec }) => spec),
+    stored,
+  );
   for (const { id, history } of placed) {
     await write('PUT', route('/v1/monitors/{id}/imported-history', { id }), history);
   }

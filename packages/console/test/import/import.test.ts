@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { PlanInput, parserOf } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, test } from 'vitest';
-import { candidatesOf, planOf } from '../../src/import/plan.ts';
+import { candidatesOf, pagesOf, planOf } from '../../src/import/plan.ts';
+import type { StoredTarget } from '../../src/import/place-monitors.ts';
 import { PASTED, readFiles } from '../../src/import/read-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tm-sqlite-'));
@@ -21,7 +22,13 @@ const sqlite = (name: string, input: string): string =>
 const fileOf = (name: string): File => new File([readFileSync(join(folder, name))], name);
 
 const none = new Set<string>();
-const EMPTY = { monitor: none, channel: none, maintenance: none, page: none };
+const having = (...monitors: StoredTarget[]) => ({
+  monitor: new Map(monitors.map((one) => [one.id ?? '', one])),
+  channel: none,
+  maintenance: none,
+  page: none,
+});
+const EMPTY = having();
 
 describe.skipIf(
   because('sqlite3 is not installed', spawnSync('sqlite3', ['-version']).status !== 0),
@@ -65,7 +72,7 @@ endpoints:
   - { name: Shop, url: 'https://shop.example/', conditions: ['[STATUS] == 200'] }
   - { name: API, url: 'https://\${HOST}/', conditions: ['[STATUS] == 200'] }`;
   const source = await readFiles([new File([config], 'config.yaml')]);
-  const existing = { ...EMPTY, monitor: new Set(['shop']) };
+  const existing = having({ id: 'shop', name: 'Shop', url: 'https://shop.example/' });
   expect(candidatesOf(source, existing, new Map()).monitors).toMatchObject([
     { state: 'exists' },
     { state: 'incomplete', asks: ['HOST'] },
@@ -104,8 +111,54 @@ test('pasted text is a list, unless it is the file of a tool', async () => {
   const { imported } = await paste('Shop\thttps://shop.example/\nBlog\tblog.example');
   expect(imported.monitors).toMatchObject([{ name: 'Shop' }, { url: 'https://blog.example' }]);
   const gatus = await paste("endpoints: [{ name: Db, url: 'tcp://db.example:$PORT' }]");
-  const none = new Set<string>();
-  const existing = { monitor: none, channel: none, maintenance: none, page: none };
-  const { monitors } = candidatesOf(gatus, existing, new Map([['PORT', '5432']]));
+  const { monitors } = candidatesOf(gatus, EMPTY, new Map([['PORT', '5432']]));
   expect(monitors).toMatchObject([{ state: 'ready', spec: { port: 5432 } }]);
+});
+
+describe('a monitor with the name of one that exists', () => {
+  const home = { id: 'homepage', name: 'Homepage', url: 'https://xn--bcher-kva.example/' };
+  const other = { ...home, id: 'homepage-2', url: 'https://other.example/' };
+  const database = {
+    id: 'homepage',
+    name: 'Homepage',
+    type: 'tcp',
+    host: 'db.example',
+    port: 5432,
+  } as const;
+
+  test.each([
+    ['https://other.example', [home], 'ready', 'homepage-2'],
+    ['https://third.example', [home, other], 'ready', 'homepage-3'],
+    ['https://bücher.example/shop', [home], 'ready', 'homepage-2'],
+    ['https://Bücher.example', [home], 'exists', 'homepage'],
+    ['https://other.example', [home, other], 'exists', 'homepage-2'],
+    ['tcp://db.example:5432', [database], 'exists', 'homepage'],
+    ['tcp://db.example:5433', [database], 'ready', 'homepage-2'],
+    ['https://db.example', [database], 'ready', 'homepage-2'],
+  ])('%s beside %j is %s as %s', async (target, stored, state, id) => {
+    const source = await readFiles([new File([`Homepage,${target},Another client`], PASTED)]);
+    const { monitors } = candidatesOf(source, having(...stored), new Map());
+    expect(monitors).toMatchObject([{ state, spec: { id } }]);
+  });
+
+  test('is followed to its new id by composites, maintenance and status pages', () => {
+    const select = { monitors: ['homepage'] };
+    const imported = {
+      monitors: [
+        { id: 'homepage', name: 'Homepage', url: other.url },
+        { id: 'all', name: 'All', type: 'composite', members: ['homepage'] },
+      ],
+      channels: [],
+      maintenance: [{ id: 'night', selector: select }],
+      statusPages: [{ id: 'status', title: 'Status', groups: [{ name: 'Web', select }] }],
+    };
+    const source = { tool: 'a tool', imported } as never;
+    const all = candidatesOf(source, having(home), new Map());
+    const moved = { monitors: ['homepage-2'] };
+    expect(planOf(source, all, having(home))).toMatchObject({
+      monitors: [{ id: 'homepage-2' }, { members: ['homepage-2'] }],
+      maintenance: [{ selector: moved }],
+    });
+    expect(pagesOf(source, all, having(home))).toMatchObject([{ groups: [{ select: moved }] }]);
+  });
 });
