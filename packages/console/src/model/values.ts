@@ -25,16 +25,24 @@ export function readValueRows(values: unknown): ValueRow[] {
     ...Object.fromEntries(
       TYPED.filter((key) => key in asFields(value)).map((key) => [
         key,
-        fieldText(asFields(value)[key]),
+        showSetting(asFields(value), key),
       ]),
     ),
   }));
 }
 
-/** What is no number goes as it is, so that the server refuses it at its field. */
-function writeLimit(text = ''): number | string | undefined {
+/** A limit is shown in the value's number format, in which it is read back. */
+function showSetting(value: Fields, key: string): string {
+  const text = fieldText(value[key]);
+  return typeof value[key] === 'number' && value['decimal'] === ',' ? text.replace('.', ',') : text;
+}
+
+/** Reads it in the row's number format. What is no number goes as it is, so that the server refuses it at its field. */
+export function writeLimit(text = '', decimal?: string): number | string | undefined {
   if (text.trim() === '') return undefined;
-  return Number.isFinite(Number(text)) ? Number(text) : text;
+  const mark = decimal === '.' || decimal === ',' ? decimal : undefined;
+  const numeral = readNumeral(text.trim(), { decimal: mark });
+  return typeof numeral === 'object' && /\d/.test(text) ? Number(numeral.digits) : text;
 }
 
 /** Rows that are still empty are left out. Undefined if none is left. */
@@ -45,8 +53,8 @@ export function writeValueRows(rows: readonly ValueRow[]): Fields | undefined {
     const own = unusedName(name === '' ? suggestName(from) : name, Object.keys(written));
     const settings = omitUndefined({
       changes: isWatched ? 'warn' : undefined,
-      above: writeLimit(above),
-      below: writeLimit(below),
+      above: writeLimit(above, decimal),
+      below: writeLimit(below, decimal),
       unit: unit || undefined,
       decimal: decimal || undefined,
       optional: isOptional || undefined,

@@ -4,7 +4,13 @@ import { useState } from 'react';
 import type { CheckRun } from '../model/check-run.ts';
 import { isSame, withFields, type Fields } from '../model/fields.ts';
 import { toggled } from '../model/sets.ts';
-import { readValueRows, toggleField, writeValueRows, type ValueRow } from '../model/values.ts';
+import {
+  readValueRows,
+  toggleField,
+  writeLimit,
+  writeValueRows,
+  type ValueRow,
+} from '../model/values.ts';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Fold, type WrittenProps } from '../parts/written-fields.tsx';
@@ -64,6 +70,12 @@ function Row({ row, faultAt, onRow }: RowProps) {
     fault: faultAt(`/${key}`),
     onValue: (text: string) => onRow({ ...row, [key]: text }),
   });
+  const limitOf = (key: 'above' | 'below') => {
+    const input = inputOf(key);
+    const isUnread = input.fault && typeof writeLimit(row[key], row.decimal) === 'string';
+    const example = row.decimal === ',' ? '1234,5' : '1234.5';
+    return isUnread ? { ...input, fault: `Write a number such as ${example}.` } : input;
+  };
   const isFaultElsewhere = (['above', 'below', 'unit'] as const).some((key) => inputOf(key).fault);
   return (
     <div className="value-row" role="group" aria-label={`Value ${row.name}`}>
@@ -78,8 +90,8 @@ function Row({ row, faultAt, onRow }: RowProps) {
         />
       </div>
       <div className="pair value-rules">
-        <Field {...inputOf('above')} label="Must stay above" inputMode="decimal" />
-        <Field {...inputOf('below')} label="Must stay below" inputMode="decimal" />
+        <Field {...limitOf('above')} label="Must stay above" inputMode="decimal" />
+        <Field {...limitOf('below')} label="Must stay below" inputMode="decimal" />
         <Field {...inputOf('unit')} label="Unit" placeholder="bytes, seconds, €" />
         <Select {...inputOf('decimal')} label="Number format" options={FORMATS} />
       </div>
