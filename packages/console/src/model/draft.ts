@@ -306,7 +306,12 @@ export function checkOfDraft(draft: Draft): Fields {
   return omitUndefined({ ...target, regions, quorum, assertions });
 }
 
-/** The server assigns the copy a new id. */
+/** The server assigns the copy a new id. It runs like any new monitor, even if the original is paused. */
 export function cloneOf(written: Fields): Fields {
-  return omitUndefined({ ...written, id: undefined, name: `${fieldText(written['name'])} (copy)` });
+  return omitUndefined({
+    ...written,
+    id: undefined,
+    enabled: undefined,
+    name: `${fieldText(written['name'])} (copy)`,
+  });
 }

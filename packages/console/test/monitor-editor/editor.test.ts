@@ -149,6 +149,7 @@ describe('the editor', () => {
     expect(checkOf(written, 'shop')).toEqual({ ...checkOf(written, null), secretsOf: 'shop' });
     expect(cloneOf(written)).toMatchObject({ name: 'Shop (copy)', http: { method: 'HEAD' } });
     expect('id' in cloneOf(written)).toBe(false);
+    expect(cloneOf({ ...written, enabled: false })).not.toHaveProperty('enabled');
     expect(applyDraft({}, { ...EMPTY, name: 'x', target: 'https://x.example' })).toEqual({
       name: 'x',
       url: 'https://x.example',
