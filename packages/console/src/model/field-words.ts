@@ -47,6 +47,10 @@ export function refusalWords(
   { detail = '', hint = '', errors = [] }: Partial<Problem>,
   sent?: unknown,
 ) {
+  if (detail.endsWith('has changed since it was read')) {
+    const message = `Someone has ${hint.includes('ETag') ? 'changed' : 'deleted'} this since you opened it.`;
+    return { message, hint: 'Nothing was saved. Reload the page.', faults: [] };
+  }
   const isField = (path: string): boolean =>
     errors.some(({ pointer }) => pointer === path) ||
     (Object.hasOwn(asFields(sent), namesIn(path)[0] ?? '') && !JSON.stringify(sent).includes(path));

@@ -10,8 +10,11 @@ import {
   type Channel,
   type ChannelType,
   type SloResource,
+  type TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
+import { requireUnchanged } from '../../../coordinator/src/api/http/preconditions.ts';
+import { attempt } from '../../src/model/errors.ts';
 import {
   channelOf,
   fieldsOf,
@@ -208,4 +211,16 @@ test('an SLO round-trips to its input', () => {
   };
   const slo = completeSlo(sloInputParser.parse(given)) as unknown as SloResource;
   expect(writtenSloOf(slo)).toEqual(given);
+});
+
+test.each([
+  ['"2"', 'changed'],
+  [null, 'deleted'],
+])('an edit that meets the version %s says that someone has %s it', (etag, what) => {
+  const refuse = () => requireUnchanged({ 'if-match': '"1"' }, etag, 'shop');
+  const { message: detail, hint = '' } = attempt(refuse) as TrustMonitorError;
+  expect(refusalWords({ detail, hint })).toMatchObject({
+    message: `Someone has ${what} this since you opened it.`,
+    hint: 'Nothing was saved. Reload the page.',
+  });
 });
