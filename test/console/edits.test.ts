@@ -65,7 +65,9 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await page.getByLabel('Page when it has failed for').fill('40s');
     await review(page, 'edits-schedule');
     await press('Set schedule for cards');
-    await page.getByText('Set the schedule of cards.').waitFor();
+    await page
+      .getByText('Set the schedule of cards: interval 5m, time before paging 40s.')
+      .waitFor();
 
     await page.goto('/monitors/new?from=cards');
     await press('Create monitor');

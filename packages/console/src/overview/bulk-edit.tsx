@@ -16,6 +16,7 @@ import { PagedBox } from '../recipients/preview.tsx';
 import { useEscalations } from '../recipients/recipients.ts';
 import { useSession } from '../session.tsx';
 import { EditForm, type EditProps } from './bulk-form.tsx';
+import { describeSchedule, writeSchedule } from './schedule-change.ts';
 
 const EDITS = {
   move: MoveEdit,
@@ -202,18 +203,15 @@ function ScheduleEdit(props: EditProps) {
   const [times, setTimes] = useState({ interval: '', timeout: '' });
   const [regions, setRegions] = useState<string[]>([]);
   const [after, setAfter] = useState('');
-  const given = {
-    ...pickBy(times, (text) => text.trim() !== ''),
-    ...(after.trim() !== '' && { confirm: { after } }),
-  };
+  const schedule = { ...times, after, regions };
   const probed = props.chosen.filter(({ type = 'http' }) => !isUnprobed(type));
   return (
     <EditForm
       {...props}
       chosen={probed}
-      change={() => ({ action: 'set-schedule', ...given, ...(regions.length > 0 && { regions }) })}
+      change={() => ({ action: 'set-schedule', ...writeSchedule(schedule) })}
       action={(words) => `Set schedule for ${words}`}
-      done={(words) => `Set the schedule of ${words}.`}
+      done={(words) => `Set the schedule of ${words}: ${describeSchedule(schedule)}.`}
     >
       <Field
         label="Interval"
