@@ -1,5 +1,11 @@
 /** Measurements: names, latest values and chart series. */
-import type { History } from '@trustmonitor/protocol';
+import {
+  listLimits,
+  showValues,
+  type History,
+  type Result,
+  type RuledValue,
+} from '@trustmonitor/protocol';
 import type { Series } from '../model/latency.ts';
 import { bytes, duration, latency } from '../model/words.ts';
 
@@ -71,6 +77,25 @@ const isBytes = (unit: string): boolean => unit === 'B' || unit === 'bytes';
 /** Whether figures show it. An axis has no room for other units, so the chart's heading names those. */
 export const isUnitInFigures = (unit: string): boolean =>
   Object.hasOwn(SECONDS, unit) || isBytes(unit) || ['', 'c', '%'].includes(unit);
+
+/** As the chart writes it, for the units that it scales. Null for others, whose digits all matter. */
+const scaled = (value: number, unit = ''): string | null =>
+  Object.hasOwn(SECONDS, unit) || isBytes(unit) ? figure(value, unit) : null;
+
+/** What a result has for a value. Null if it is missing. */
+export function showReading(result: Result, { name, unit }: RuledValue): string | null {
+  const number =
+    result.v === 1 ? undefined : result.measurements?.findLast((one) => one.name === name);
+  const words = number && scaled(Number(number.value), unit ?? number.unit);
+  return words ?? showValues(result, [name])[0]?.text ?? null;
+}
+
+/** `below 50 GB`, for each limit of a value. */
+export const showLimits = (value: RuledValue): string[] =>
+  listLimits(value).map(({ side, words }) => {
+    const limit = scaled((side === 'above' ? value.above : value.below) ?? 0, value.unit);
+    return limit === null ? words : `${side} ${limit}`;
+  });
 
 function figure(value: number, unit: string): string {
   if (Object.hasOwn(SECONDS, unit)) {

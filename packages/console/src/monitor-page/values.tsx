@@ -3,10 +3,8 @@ import { route } from '@trustmonitor/client';
 import {
   SERVICE_LABEL,
   isValuesResult,
-  listLimits,
   listValueProblems,
   listValues,
-  showValues,
   type MonitorResource,
   type RoundDetail,
   type RuledValue,
@@ -17,6 +15,7 @@ import { Empty, Section, Table, scrollable } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { showLimits, showReading } from './measurement-series.ts';
 
 const MAX_ROWS = 20;
 const MAX_SHOWN_CHARS = 200;
@@ -40,7 +39,7 @@ export function MonitorValues({ monitor, round, hasRegions }: Props) {
               <th scope="row">{value.name}</th>
               <td>
                 <code>{value.from}</code>
-                {listLimits(value).map(({ words }) => (
+                {showLimits(value).map((words) => (
                   <div key={words} className="muted">
                     must stay {words}
                   </div>
@@ -67,7 +66,7 @@ function Latest({ value, round, hasRegions }: LatestProps) {
   const regionsByText = new Map<string | null, string[]>();
   const reports = round.results.map(({ result }) => result).filter(isValuesResult);
   for (const result of reports) {
-    const text = showValues(result, [value.name])[0]?.text ?? null;
+    const text = showReading(result, value);
     regionsByText.set(text, [...(regionsByText.get(text) ?? []), result.region]);
   }
   if (regionsByText.size === 0) return <span className="muted">not read</span>;

@@ -13,6 +13,8 @@ import {
   measuredIn,
   measurementSeries,
   newestFigures,
+  showLimits,
+  showReading,
 } from '../../src/monitor-page/measurement-series.ts';
 import { duration, latency, percent, roughly } from '../../src/model/words.ts';
 import { paths, routeOf, titleOf } from '../../src/routes.ts';
@@ -273,4 +275,15 @@ test('plugin measurements are charted by region, with their latest values', () =
   expect(words(950)).toBe('950 B');
   expect(newestFigures(history, size!)).toEqual([{ region: 'eu', words: '2.2 GB' }]);
   expect(newestFigures(history, age!)).toEqual([{ region: 'eu', words: '250 ms' }]);
+});
+
+test.each([
+  ['bytes', '41800000000', '41.8 GB', 'below 41.8 GB'],
+  ['seconds', '0.25', '250 ms', 'below 250 ms'],
+  ['€', '1234.56', '1234.56', 'below 1234.56 €'],
+])('the table of values writes %s as the chart scales them', (unit, digits, reading, limit) => {
+  const value = { name: 'disk', from: 'json($.disk)', unit, below: Number(digits) };
+  const result = { v: 2, measurements: [{ name: 'disk', value: digits, unit: '' }] };
+  expect(showReading(result as never, value)).toBe(reading);
+  expect(showLimits(value)).toEqual([limit]);
 });
