@@ -1,14 +1,20 @@
 /** `trustmonitor rounds MONITOR` */
 import { route } from '@trustmonitor/client';
-import { MonitorResource, type RoundResource } from '@trustmonitor/protocol';
+import {
+  MonitorResource,
+  PastCheck,
+  formatTimestamp,
+  uuid7Time,
+  type RoundResource,
+} from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '@trustmonitor/cli-base/api/client';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { withPeriod } from '../../platform/input/period.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
 import type { Cell, Column } from '@trustmonitor/cli-base/output/table';
-import { agreement, instant, verdictCell } from '@trustmonitor/cli-base/output/words';
+import { agreement, instant, milliseconds, verdictCell } from '@trustmonitor/cli-base/output/words';
 import { USUAL_LIMIT, asksForChecks, printChecks, type CheckOptions } from './past-checks.ts';
 
 type Options = ApiDataOptions & CheckOptions;
@@ -33,7 +39,7 @@ export function command(context: Context): Command {
       }
       const rounds = await api.rounds(monitor, { limit: options.limit ?? USUAL_LIMIT });
       if (options.json === true) terminal.json(rounds);
-      else if (rounds.length > 0) printRounds(rounds, context);
+      else if (rounds.length > 0) printRounds(rounds, await readChecks(api, rounds), context);
       else terminal.say(`No round of ${monitor} has closed yet.`);
       if (options.json === true) return;
       await mentionSharedMachines(api, terminal, regionsOf(rounds));
@@ -50,14 +56,31 @@ const regionsOf = (rounds: readonly RoundResource[]): string[] => [
   ...new Set(rounds.flatMap(({ members }) => members.map(({ region }) => region))),
 ];
 
-function printRounds(rounds: readonly RoundResource[], { terminal }: Context): void {
+/** The checks of these rounds, which have the response times. */
+async function readChecks(api: ApiClient, rounds: readonly RoundResource[]): Promise<PastCheck[]> {
+  const oldest = rounds.at(-1);
+  if (oldest === undefined) return [];
+  // A check is dated by its round's id.
+  const from = formatTimestamp(uuid7Time(oldest.id));
+  const path = route('/v1/monitors/{id}/results', { id: oldest.monitor, from });
+  return api.list(path, PastCheck, { limit: Infinity });
+}
+
+function printRounds(
+  rounds: readonly RoundResource[],
+  checks: readonly PastCheck[],
+  { terminal }: Context,
+): void {
+  const times = new Map(
+    checks.map(({ round, agent, latencyUs }) => [`${round} ${agent}`, latencyUs]),
+  );
   const regions = regionsOf(rounds);
   terminal.table(rounds, [
     { title: 'CLOSED', cell: ({ closedAt }) => instant(closedAt) },
     { title: 'VERDICT', cell: ({ verdict }) => verdictCell(verdict) },
     ...regions.toSorted().map((region): Column<RoundResource> => ({
       title: region.toUpperCase(),
-      cell: (round) => voteCell(round, region),
+      cell: (round) => voteCell(round, region, times),
     })),
     {
       title: 'AGREEMENT',
@@ -72,13 +95,21 @@ function printRounds(rounds: readonly RoundResource[], { terminal }: Context): v
 }
 
 /** Distinguishes a region that was not asked, or did not respond, from one that abstained. */
-function voteCell({ votes, members }: RoundResource, region: string): Cell {
+function voteCell(
+  { id, votes, members }: RoundResource,
+  region: string,
+  times: ReadonlyMap<string, number | null>,
+): Cell {
   const cast = votes.find((vote) => vote.region === region);
   if (cast === undefined) {
     const isMember = members.some((member) => member.region === region);
     return { text: isMember ? '·' : '', colour: 'dim' };
   }
-  if (cast.vote === 'down') return { text: 'down', colour: 'red' };
   if (cast.vote === 'abstain') return { text: 'abstain', colour: 'dim' };
-  return cast.slow ? { text: 'slow', colour: 'yellow' } : { text: 'up', colour: 'green' };
+  const us = times.get(`${id} ${cast.agent}`) ?? null;
+  const time = us === null ? '' : ` ${milliseconds(us)}`;
+  if (cast.vote === 'down') return { text: `down${time}`, colour: 'red' };
+  return cast.slow
+    ? { text: `slow${time}`, colour: 'yellow' }
+    : { text: `up${time}`, colour: 'green' };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { completeMonitor } from '@trustmonitor/protocol';
-import { monitor, tmWith, type Asked } from '../../support/fake-api.ts';
+import { monitor, page, tmWith, type Asked } from '../../support/fake-api.ts';
 
 const ROUND = {
   id: '01900000-0000-7000-8000-000000000001',
@@ -94,4 +94,24 @@ test('neither a heartbeat nor a single location speaks of regions', async () => 
   ];
   const { stdout } = await tmWith(['monitors'], () => ({ body: { data, nextCursor: null } }));
   expect(stdout).toMatch(/\njob +up +its pings .*\nshop +up +one location /);
+});
+
+test('rounds shows the response time of each vote', async () => {
+  const check = {
+    round: ROUND.id,
+    at: ROUND.openedAt,
+    region: 'eu-west',
+    agent: 'eu-west-1',
+    result: 'up',
+    status: 200,
+    address: null,
+    latencyUs: 12_300,
+    phases: null,
+    reason: null,
+  };
+  const { stdout } = await tmWith(['rounds', 'shop'], ({ url }) => {
+    if (url.includes('/rounds')) return page(ROUND);
+    return url.includes('/results') ? page(check) : page();
+  });
+  expect(stdout).toMatch(/up +up 12\.3ms /);
 });
