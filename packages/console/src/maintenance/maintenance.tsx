@@ -3,7 +3,8 @@ import { route } from '@trustmonitor/client';
 import type { MaintenanceResource, SilenceResource } from '@trustmonitor/protocol';
 import { remove, write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
-import { recurrenceOf } from './quiet-time.ts';
+import { findUnannounced, recurrenceOf } from './quiet-time.ts';
+import { useNow } from '../model/now.ts';
 import { namesOf } from '../model/selector.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, PageHead, Section } from '../parts/basics.tsx';
@@ -16,6 +17,7 @@ import { History } from '../changes/history.tsx';
 import { useMonitorNames } from '../api/overview.ts';
 import { ExtendMaintenance } from './extend.tsx';
 import { QuietButton } from './quiet-button.tsx';
+import { CorrectOutages } from './still-counted.tsx';
 
 const EditMaintenance = lazyPart(
   async () => (await import('./maintenance-dialog.tsx')).EditMaintenance,
@@ -79,7 +81,7 @@ export function WindowRow({
   ...window
 }: MaintenanceResource & Named & { readonly reload: () => void }) {
   const mayWrite = useMay('maintenance:write');
-  const { id, state, reason, selector, schedule, owner } = window;
+  const { id, state, reason, schedule, owner } = window;
   const isExtending = useQuery().get('extend') === id && state === 'running';
   const close = (): void => {
     setQuery({ extend: null });
@@ -97,9 +99,7 @@ export function WindowRow({
         <p>
           <When {...window} />
         </p>
-        <p className="muted">
-          {namesOf(selector, nameOf)} · {describeEffect(window, nameOf)}
-        </p>
+        <Effect window={window} nameOf={nameOf} />
         {isChangeable && owner !== null && (
           <p className="muted">It was applied by “{owner}”: the next apply undoes an edit here.</p>
         )}
@@ -144,13 +144,32 @@ export function WindowRow({
   );
 }
 
+function Effect({ window, nameOf }: Named & { readonly window: MaintenanceResource }) {
+  const unannounced = findUnannounced(window, useNow(60_000));
+  return (
+    <>
+      <p className="muted">
+        {namesOf(window.selector, nameOf)} · {describeEffect(window, unannounced !== null, nameOf)}
+      </p>
+      {unannounced !== null && (
+        <p className="muted">
+          Outages that began before <Moment at={new Date(unannounced.toMs).toISOString()} /> still
+          count as downtime. <CorrectOutages period={unannounced} />
+        </p>
+      )}
+    </>
+  );
+}
+
 function describeEffect(
   { uptime, countsAsDowntime }: MaintenanceResource,
+  isLate: boolean,
   nameOf: Named['nameOf'],
 ): string {
   if (uptime === 'counted') return 'uptime included';
-  if (countsAsDowntime === undefined) return 'uptime excluded';
-  return `uptime excluded, but the added time counts as downtime for ${countsAsDowntime.map(nameOf).join(', ')}`;
+  const excluded = isLate ? 'uptime excluded from its announcement on' : 'uptime excluded';
+  if (countsAsDowntime === undefined) return excluded;
+  return `${excluded}, but the added time counts as downtime for ${countsAsDowntime.map(nameOf).join(', ')}`;
 }
 
 function When({ state, nextAt, occurrences, schedule, endsAt: runsUntil }: MaintenanceResource) {

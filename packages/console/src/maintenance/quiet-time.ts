@@ -126,3 +126,34 @@ export function recurrenceOf({ schedule }: Pick<MaintenanceResource, 'schedule'>
   const end = endTime === undefined ? `for ${duration(durationMs)}` : `until ${endTime}`;
   return `${describeCron(cron)} (${timezone}), ${end}`;
 }
+
+interface Span {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** A window that starts "now" reaches the server a moment later, and a time field has no seconds. */
+const pastPart = (fromMs: number, toMs: number): Span | null =>
+  toMs - fromMs > MINUTE_MS ? { fromMs, toMs } : null;
+
+/** The time that a form would exclude from uptime, but cannot: only announced time is excluded. */
+export function findPastPart(text: WindowText, nowMs: number): Span | null {
+  if (text.uptime === 'counted' || text.schedule !== 'once' || text.starts === 'now') return null;
+  return pastPart(new Date(text.from).getTime(), nowMs);
+}
+
+/** The same for a stored window. Of a recurring one, only the running occurrence matters. */
+export function findUnannounced(
+  {
+    uptime,
+    schedule,
+    occurrences,
+  }: Pick<MaintenanceResource, 'uptime' | 'schedule' | 'occurrences'>,
+  nowMs: number,
+): Span | null {
+  const shown = occurrences.find(
+    ({ endsAt }) => schedule.type === 'once' || Date.parse(endsAt) > nowMs,
+  );
+  if (uptime === 'counted' || shown === undefined) return null;
+  return pastPart(Date.parse(shown.startsAt), Date.parse(shown.announcedAt));
+}

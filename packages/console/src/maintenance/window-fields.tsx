@@ -1,12 +1,14 @@
 /** The fields of a maintenance window. */
+import { useNow } from '../model/now.ts';
 import { toggled } from '../model/sets.ts';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { Folded } from '../parts/fold.tsx';
 import type { Bind } from '../parts/form.tsx';
 import { ZoneSelect } from '../parts/zone-select.tsx';
 import { MonitorsFields, SpanFields } from './quiet-fields.tsx';
-import type { QuietSubject, WindowText } from './quiet-time.ts';
+import { findPastPart, type QuietSubject, type WindowText } from './quiet-time.ts';
 import { MONTH_DAYS, WEEKDAYS, cronDay } from './recurrence.ts';
+import { CorrectOutages } from './still-counted.tsx';
 
 const SCHEDULES = [
   ['once', 'once'],
@@ -34,6 +36,8 @@ interface WindowProps {
 }
 
 export function WindowFields({ form: { field, values, change }, subject }: WindowProps) {
+  const past = findPastPart(values, useNow(60_000));
+  const excluded = past === null ? 'excluded' : 'excluded from now on';
   return (
     <>
       <MonitorsFields {...field('selector')} subject={subject} />
@@ -51,9 +55,15 @@ export function WindowFields({ form: { field, values, change }, subject }: Windo
       ) : (
         <Recurring field={field} />
       )}
+      {past !== null && (
+        <p className="warn">
+          The start is in the past. Outages that have already begun still count as downtime.{' '}
+          <CorrectOutages period={past} />
+        </p>
+      )}
       <Folded
         title="Effect on uptime"
-        note={field('uptime').value === 'excluded' ? 'excluded' : 'included'}
+        note={field('uptime').value === 'excluded' ? excluded : 'included'}
       >
         <Select label="Uptime during maintenance" {...field('uptime')} options={EFFECTS} />
       </Folded>

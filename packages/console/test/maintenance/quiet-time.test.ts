@@ -3,6 +3,9 @@ import { expect, test } from 'vitest';
 import {
   NEXT_HOUR,
   changeWindow,
+  findPastPart,
+  findUnannounced,
+  noWindow,
   readWindow,
   requireMonitors,
   spanOf,
@@ -42,4 +45,31 @@ test('every monitor is selected only on request', () => {
   expect(requireMonitors(selector)).toEqual(selector);
   expect(requireMonitors({ monitors: ['*'] })).toEqual({});
   expect(() => requireMonitors({})).toThrow('All monitors');
+});
+
+test('a form knows which of its time is past, and so still counts', () => {
+  const from = '2030-01-01T10:00';
+  const fromMs = new Date(from).getTime();
+  const toMs = fromMs + 3_600_000;
+  const text = { ...noWindow('UTC'), starts: 'later' as const, from };
+  expect(findPastPart(text, toMs)).toEqual({ fromMs, toMs });
+  expect(findPastPart(text, fromMs - 1)).toBeNull();
+  for (const other of [{ starts: 'now' }, { uptime: 'counted' }, { from: '' }] as const)
+    expect(findPastPart({ ...text, ...other }, toMs)).toBeNull();
+});
+
+test('a window knows which of its time came before its announcement', () => {
+  const [from, until] = ['2030-01-01T10:00:00Z', '2030-01-01T12:00:00Z'];
+  const find = (when: object, announcedAt: string, now: string) => {
+    const window = completeMaintenance({ id: 'a', selector: {}, reason: 'Disks', ...when });
+    const one = { id: '', startsAt: from, endsAt: until, announcedAt, monitors: 1, statements: [] };
+    return findUnannounced({ ...window, occurrences: [one] }, Date.parse(now));
+  };
+  const late = '2030-01-01T11:00:00Z';
+  const span = { fromMs: Date.parse(from), toMs: Date.parse(late) };
+  const daily = { cron: '0 10 * * *', duration: '2h', timezone: 'UTC' };
+  expect(find({ from, until }, late, until)).toEqual(span);
+  expect(find({ from, until }, '2030-01-01T10:00:02Z', late)).toBeNull();
+  expect(find({ from, until, uptime: 'counted' }, late, late)).toBeNull();
+  expect([find(daily, late, late), find(daily, late, until)]).toEqual([span, null]);
 });
