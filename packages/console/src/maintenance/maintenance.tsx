@@ -17,6 +17,7 @@ import { History } from '../changes/history.tsx';
 import { useMonitorNames } from '../api/overview.ts';
 import { ExtendMaintenance } from './extend.tsx';
 import { QuietButton } from './quiet-button.tsx';
+import { SilenceSpan } from './silence-span.tsx';
 import { CorrectOutages } from './still-counted.tsx';
 
 const EditMaintenance = lazyPart(
@@ -230,7 +231,7 @@ export function SilenceRow({
   ...silence
 }: SilenceResource & Named & { readonly reload: () => void }) {
   const mayWrite = useMay('incidents:write');
-  const { id, match, state, from, until, reason, createdBy } = silence;
+  const { id, match, state, reason, createdBy } = silence;
   return (
     <li>
       <div className="grow">
@@ -242,7 +243,7 @@ export function SilenceRow({
           </span>
         </p>
         <p className="muted">
-          <Moment at={from} /> to <Moment at={until} />
+          <SilenceSpan {...silence} />
         </p>
       </div>
       {mayWrite && state !== 'ended' && (
