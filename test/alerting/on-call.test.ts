@@ -207,7 +207,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
 
   test('the command line says who it is, overrides it, and exports what it can apply', async () => {
     await cli('on-call', 'override', 'primary', 'cy@example.com', '--for', '2h');
-    expect(await cli('on-call')).toMatch(/primary +Cy \(override\) .* Ben/);
+    expect(await cli('on-call')).toMatch(/primary +Cy \(override\) .* Ada .*; backup: Ben/);
     const file = join(dirname(adminTokenFile), 'on-call.yaml');
     const exported = await cli('export', '--all');
     expect(exported).toContain('rotations:');

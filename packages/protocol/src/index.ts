@@ -270,6 +270,7 @@ export {
   describeGap,
   isReferenceGap,
 } from './api/gap-words.ts';
+export { findHandover } from './api/handover.ts';
 export { isForbiddenReason, looksPrivate } from './api/private-words.ts';
 export {
   ALL_CHANNELS,

@@ -1,5 +1,5 @@
 /** Who is on call in each rotation, now and next. */
-import type { OnCallResource, ShiftResource } from '@trustmonitor/protocol';
+import { findHandover, type OnCallResource, type ShiftResource } from '@trustmonitor/protocol';
 import { shiftTime } from '../recipients/times.ts';
 
 const COLOURS = 6;
@@ -23,18 +23,27 @@ export function Duty({ rotations }: { readonly rotations: readonly OnCallResourc
   const names = listNames(rotations);
   return (
     <ul className="duty card" aria-label="Now and next">
-      {rotations.map(({ id, name, now, next }) => (
-        <li key={id}>
-          <Turn shift={now} names={names} what={`On call now · ${name}`}>
-            {now.offHours === true ? 'outside its hours' : `until ${shiftTime(now.until)}`}
-          </Turn>
-          {next !== null && (
-            <Turn shift={next} names={names} what="Next">
-              {`from ${shiftTime(next.from)}`}
+      {rotations.map((rotation) => {
+        const { id, name, now, next } = rotation;
+        const handover = findHandover(rotation);
+        return (
+          <li key={id}>
+            <Turn
+              shift={now}
+              names={names}
+              what={`On call now · ${name}`}
+              backup={now.override ? next : null}
+            >
+              {now.offHours === true ? 'outside its hours' : `until ${shiftTime(now.until)}`}
             </Turn>
-          )}
-        </li>
-      ))}
+            {handover !== null && (
+              <Turn shift={handover} names={names} what="Next">
+                {`from ${shiftTime(handover.from)}`}
+              </Turn>
+            )}
+          </li>
+        );
+      })}
     </ul>
   );
 }
@@ -43,10 +52,12 @@ interface TurnProps {
   readonly shift: ShiftResource;
   readonly names: readonly string[];
   readonly what: string;
+  /** Whom an escalation reaches during an override. */
+  readonly backup?: ShiftResource | null;
   readonly children: string;
 }
 
-function Turn({ shift, names, what, children }: TurnProps) {
+function Turn({ shift, names, what, backup = null, children }: TurnProps) {
   const [person] = shift.people;
   const idle = shift.offHours === true ? '' : 'nobody';
   return (
@@ -63,6 +74,11 @@ function Turn({ shift, names, what, children }: TurnProps) {
           {children}
           {shift.override && ' · override'}
         </p>
+        {backup !== null && (
+          <p className="muted">
+            Backup: <bdi>{namesOf(backup)}</bdi>
+          </p>
+        )}
       </div>
     </div>
   );

@@ -7,6 +7,7 @@ import {
   Rotation,
   RotationConversion,
   TrustMonitorError,
+  findHandover,
   formatTimestamp,
   parseDuration,
   type ShiftResource,
@@ -210,7 +211,15 @@ const ROTATIONS: Column<OnCallResource>[] = [
   { title: 'UNTIL', cell: ({ now }) => (now.people.length === 0 ? '' : instant(now.until)) },
   {
     title: 'NEXT',
-    cell: ({ next }) => (next === null ? '' : `${who(next)} from ${instant(next.from)}`),
+    cell: (rotation) => {
+      const [{ now, next }, handover] = [rotation, findHandover(rotation)];
+      return [
+        handover && `${who(handover)} from ${instant(handover.from)}`,
+        now.override && next && `backup: ${who({ ...next, override: false })}`,
+      ]
+        .filter(Boolean)
+        .join('; ');
+    },
   },
 ];
 
