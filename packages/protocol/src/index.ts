@@ -267,6 +267,7 @@ export {
   REFUSE_GAPS,
   REFUSE_LOSSES,
   SILENT_LABEL,
+  isMeantSilent,
   describeGap,
   isReferenceGap,
 } from './api/gap-words.ts';

@@ -15,7 +15,7 @@ interface Props {
 }
 
 export function IncidentNotifications({ isPast, ...props }: Props & { readonly isPast: boolean }) {
-  const { state, alerts } = props.incident;
+  const { state, alerts, monitor } = props.incident;
   const mayWrite = useMay('incidents:write');
   return (
     <Section title="Notifications" aside={mayWrite && state === 'open' && <Controls {...props} />}>
@@ -24,7 +24,7 @@ export function IncidentNotifications({ isPast, ...props }: Props & { readonly i
           It raised no alert, because it was over when it was found after a monitoring gap.
         </p>
       ) : (
-        <Notified alerts={alerts} />
+        <Notified alerts={alerts} monitor={monitor} />
       )}
     </Section>
   );

@@ -1,5 +1,7 @@
 /** Whom an alert is routed to, and whether it has arrived. */
-import { describeHold, type IncidentAlert } from '@trustmonitor/protocol';
+import { route } from '@trustmonitor/client';
+import { describeHold, isMeantSilent, type IncidentAlert } from '@trustmonitor/protocol';
+import { useResource } from '../api/resource.ts';
 import { channelNameOf } from '../model/channel-name.ts';
 import { isFailing } from '../model/delivery.ts';
 import { capitalised, plural } from '../model/words.ts';
@@ -7,14 +9,13 @@ import { Link } from '../navigation.tsx';
 import { Moment } from './time.tsx';
 import { paths } from '../routes.ts';
 
-export function Notified({ alerts }: { readonly alerts: readonly IncidentAlert[] }) {
-  if (alerts.length === 0) {
-    return (
-      <p className="muted">
-        This monitor notifies no channel. <Link to={paths.newChannel}>Add a channel</Link>
-      </p>
-    );
-  }
+interface Props {
+  readonly alerts: readonly IncidentAlert[];
+  readonly monitor: string | null;
+}
+
+export function Notified({ alerts, monitor }: Props) {
+  if (alerts.length === 0) return <NoChannel monitor={monitor} />;
   return (
     <ul className="rows notified">
       {alerts
@@ -33,6 +34,17 @@ export function Notified({ alerts }: { readonly alerts: readonly IncidentAlert[]
           </li>
         ))}
     </ul>
+  );
+}
+
+function NoChannel({ monitor: id }: Pick<Props, 'monitor'>) {
+  const { data, error } = useResource(id === null ? null : route('/v1/monitors/{id}', { id }));
+  if (id !== null && data === null && error === null) return null;
+  if (isMeantSilent(data)) return <p className="muted">This monitor is meant to wake nobody.</p>;
+  return (
+    <p className="muted">
+      This monitor notifies no channel. <Link to={paths.newChannel}>Add a channel</Link>
+    </p>
   );
 }
 

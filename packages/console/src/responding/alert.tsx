@@ -52,7 +52,7 @@ export function AlertPage({ id }: { readonly id: string }) {
         <Details alert={alert} warning={warning} />
       </Section>
       <Section title="Notifications">
-        <Notified alerts={alert.receivers} />
+        <Notified alerts={alert.receivers} monitor={alert.monitor} />
       </Section>
     </>
   );

@@ -32,7 +32,8 @@ export const AlertResource = Strict({
   state: Type.Enum(['firing', 'acknowledged', 'resolved']),
   severity: AlertSeverity,
   needsAnswer: Type.Boolean({
-    description: 'It is urgent, and is not acknowledged, silenced, planned or covered.',
+    description:
+      'It is urgent, and is not acknowledged, silenced, planned, covered or meant to wake nobody.',
   }),
   title: Type.String(),
   monitor: Nullable(Type.String()),

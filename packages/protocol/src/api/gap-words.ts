@@ -33,3 +33,7 @@ export function describeGap({ kind, summary, monitors, slos, sources }: GapResou
   const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
   return `${summary} (${names.slice(0, MAX_NAMED).join(', ')}${more})`;
 }
+
+export const isMeantSilent = (
+  monitor: { readonly labels: Readonly<Record<string, string>> } | null,
+): boolean => monitor?.labels[SILENT_LABEL.name] === SILENT_LABEL.value;

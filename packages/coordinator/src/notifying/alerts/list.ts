@@ -8,6 +8,7 @@ import {
   type Suppression,
 } from '@trustmonitor/alerting';
 import { isFiring, listResponders } from '@trustmonitor/alerting/routing';
+import { isMeantSilent } from '@trustmonitor/protocol';
 import { isOpen, isWaiting, type Alert, type AlertQuery } from './alert.ts';
 import { listMonitors } from './rights.ts';
 import { describeAlert } from './kinds.ts';
@@ -56,7 +57,10 @@ export function toLine(alert: Alert, now: Now, members: readonly Alert[] = []): 
   const cover = members.every((one) => findCover(one) !== null) ? findCover(alert) : null;
   const hold = isOpen(alert) ? (findMuteOfAll(alert, now) ?? cover) : null;
   const needsAnswer =
-    isWaiting(alert) && hold === null && !isLowUrgency({ ...alert.facts, severity });
+    isWaiting(alert) &&
+    hold === null &&
+    !all.every(wakesNobody) &&
+    !isLowUrgency({ ...alert.facts, severity });
   // A storm from another tool must not bury an outage.
   const ownRank = alert.facts.source === undefined ? 1 + Number(needsAnswer) : 0;
   const isUrgent = isWorse(severity, 'warning') && hold?.kind !== 'explained';
@@ -82,6 +86,10 @@ export function matchesQuery(
 /** Its composite still works, so it only warns. */
 export const isSpare = ({ state }: Alert): boolean =>
   state?.spared !== undefined && state.member?.reason !== 'member';
+
+/** The label changes no routing, so an alert that pages in spite of it still needs an answer. */
+export const wakesNobody = (alert: Alert): boolean =>
+  isMeantSilent(alert.facts.monitor) && !notifies(alert);
 
 function rate(alert: Alert): Severity {
   if (isSpare(alert)) return 'warning';

@@ -15,7 +15,7 @@ import { listSome } from '../../platform/runtime/text.ts';
 import type { KeyedDelivery } from '../../recipients/channels/deliveries-table.ts';
 import { nameAcknowledger } from '../../messages/story-facts.ts';
 import { isOpen, type Alert } from './alert.ts';
-import { isSpare, type Line } from './list.ts';
+import { isSpare, wakesNobody, type Line } from './list.ts';
 
 type Statement = AlertResource['whoKnows'];
 
@@ -67,6 +67,7 @@ export function tellWhoKnows(line: Line, reader: Reader): Statement & { isUnhear
   if (hold !== undefined) return describeHold(hold, reader);
   if (!isOpen(line.alert)) return say('Not acknowledged');
   if (state === null || receivers.length > 0) return say('Not notified yet');
+  if (all.every(wakesNobody)) return say('Meant to wake nobody');
   return { ...say('Nobody is notified'), isUnheard: true };
 }
 

@@ -12,7 +12,7 @@ import { firstDelayMs, forecast, type Forecast } from '@trustmonitor/alerting/ro
 import {
   ESCALATION_LABEL,
   MINUTE_MS,
-  SILENT_LABEL,
+  isMeantSilent,
   indexByTraits,
   isSelected,
   listTraits,
@@ -120,9 +120,6 @@ const listSelectors = ({ match, routes = [] }: Routing): ConfinedSelector[] => [
   ...routes.flatMap(listSelectors),
 ];
 
-const isMeantSilent = ({ monitor }: AlertFacts): boolean =>
-  monitor?.labels[SILENT_LABEL.name] === SILENT_LABEL.value;
-
 class Assessor {
   readonly handovers: Handovers;
   readonly #settings: Settings;
@@ -176,7 +173,7 @@ class Assessor {
       monitor.labels[ESCALATION_LABEL],
       this.#selectors.map((selector) => Number(isSelected(monitor, selector))).join(''),
     ];
-    return JSON.stringify([rules, monitor.teams, isMeantSilent(facts)]);
+    return JSON.stringify([rules, monitor.teams, isMeantSilent(monitor)]);
   }
 
   listReached({ facts }: Watched): string[] {
@@ -186,7 +183,7 @@ class Assessor {
   async assess(subject: Watched): Promise<Assessment> {
     const { facts } = subject;
     const ofLabel = this.#checkLabel(facts);
-    if (isMeantSilent(facts)) return { problems: ofLabel, pages: false };
+    if (isMeantSilent(facts.monitor)) return { problems: ofLabel, pages: false };
     if (!hasChannels(this.#settings)) return { problems: [noChannel, ...ofLabel], pages: false };
     const config = this.#configAt(this.#nowMs);
     const fix = findRotationFor(facts.monitor, this.#settings.known, config.tree);

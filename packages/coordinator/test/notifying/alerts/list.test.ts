@@ -109,6 +109,21 @@ test('a lost spare can wait', async () => {
   });
 });
 
+test.each([
+  ['staging', { silent: 'intended' }, [], false, 'Meant to wake nobody'],
+  ['forgotten', {}, [], true, 'Nobody is notified'],
+  ['mislabelled', { silent: 'intended' }, [{ notify: 'first' }], true, 'Notified first'],
+])(
+  'only an intended silence needs no answer: %s',
+  async (id, labels, alerts, needsAnswer, text) => {
+    await network.watch(id, { labels, alerts });
+    await network.trigger(id, 'down');
+    await expectLine(id, { needsAnswer, whoKnows: { text }, isUnheard: id === 'forgotten' });
+    await network.trigger(id, 'up');
+    await expect.poll(() => list(`monitor=${id}`)).toEqual([]);
+  },
+);
+
 test('a message that has not arrived notifies nobody', async () => {
   receiver.always('/hook/broken', status(500));
   await network.watch('lonely', { alerts: [{ notify: 'broken' }] });
