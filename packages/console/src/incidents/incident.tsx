@@ -114,7 +114,8 @@ interface MilestonesProps {
 }
 
 /** The time to each milestone. */
-function Milestones({ events, incident: { alerts, state, unsigned }, isPast }: MilestonesProps) {
+function Milestones({ events, incident, isPast }: MilestonesProps) {
+  const { alerts, state, unsigned, acknowledged } = incident;
   const missing = {
     failed: null,
     record: null,
@@ -125,7 +126,7 @@ function Milestones({ events, incident: { alerts, state, unsigned }, isPast }: M
   };
   return (
     <ol className="steps" aria-label="Steps since the first failure">
-      {milestonesOf(events).map(({ kind, name, event }) => {
+      {milestonesOf(events, acknowledged !== null).map(({ kind, name, event }) => {
         // Once the votes have expired, there is no first failure to count from.
         const value = event
           ? (kind !== 'failed' && afterOf(event)) || clockOf(event)

@@ -297,13 +297,16 @@ const MILESTONES = [
   ['resolved', 'Resolved'],
 ] as const;
 
-/** The first event of each kind, in the order of time. Those that are not reached come last. */
-export function milestonesOf(events: readonly TimelineEvent[]) {
+/** The first event of each kind, in the order of time. Those that are not reached come last, like an acknowledgement that no longer holds. */
+export function milestonesOf(events: readonly TimelineEvent[], isAcknowledged: boolean) {
   const placeOf = (event: TimelineEvent | undefined) =>
     event ? events.indexOf(event) : events.length;
   return MILESTONES.map(([kind, name]) => ({
     kind,
     name,
-    event: events.find((one) => one.kind === kind),
+    event:
+      kind === 'acknowledged' && !isAcknowledged
+        ? undefined
+        : events.find((one) => one.kind === kind),
   })).toSorted((a, b) => placeOf(a.event) - placeOf(b.event));
 }

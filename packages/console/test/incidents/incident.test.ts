@@ -82,15 +82,28 @@ describe('the timeline', () => {
   const events = timelineOf({ incident, records, rounds });
 
   const msTo = (kind: string, among: typeof events) =>
-    milestonesOf(among).find((one) => one.kind === kind)?.event?.afterMs;
+    milestonesOf(among, true).find((one) => one.kind === kind)?.event?.afterMs;
 
   test('has its milestones in the order of time, and the open ones last', () => {
-    const times = milestonesOf(events).map(({ event }) => event?.afterMs ?? Infinity);
+    const times = milestonesOf(events, true).map(({ event }) => event?.afterMs ?? Infinity);
     expect(times).toEqual(times.toSorted((a, b) => a - b));
-    expect(milestonesOf(events).slice(-2)).toMatchObject([
+    expect(milestonesOf(events, true).slice(-2)).toMatchObject([
       { name: 'Notified' },
       { name: 'Acknowledged', event: undefined },
     ]);
+  });
+
+  test('loses the milestone of an acknowledgement that is taken back', () => {
+    const timeline = [{ at: at(60_000), type: 'acknowledged', actor: 'ada' }];
+    const all = timelineOf({
+      incident: { ...incident, timeline } as IncidentDetail,
+      records,
+      rounds,
+    });
+    expect(msTo('acknowledged', all)).toBe(60_000 - 40);
+    expect(milestonesOf(all, false).find(({ kind }) => kind === 'acknowledged')).toMatchObject({
+      event: undefined,
+    });
   });
 
   test('starts at the first down vote and measures from it', () => {
