@@ -11,6 +11,7 @@ import { write } from '../api/client.ts';
 import { TextArea } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Moment } from '../parts/time.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
 import { Choice } from '../parts/basics.tsx';
 
 const KINDS = [
@@ -25,15 +26,23 @@ interface Props {
 }
 
 export function CorrectionForm({ incident, onDone, onCancel }: Props) {
-  const [kind, setKind] = useState<CorrectionKind>('false_alarm');
-  const [reason, setReason] = useState('');
   // Somebody else's correction must not turn this one into its opposite.
   const [isUndoing] = useState(findMark(incident) !== null);
+  const draft = useUnsaved<{ kind: CorrectionKind; reason: string }>(
+    `${isUndoing ? 'undoing' : 'correction'} of incident ${incident.id}`,
+    { kind: 'false_alarm', reason: '' },
+  );
+  const { kind, reason } = draft.values;
+  const cancel = (): void => {
+    draft.reset();
+    onCancel();
+  };
   const submit = async (): Promise<void> => {
     await write('POST', route('/v1/incidents/{id}/corrections', { id: incident.id }), {
       kind: isUndoing ? null : kind,
       reason,
     });
+    draft.reset();
     onDone();
   };
   return (
@@ -43,19 +52,19 @@ export function CorrectionForm({ incident, onDone, onCancel }: Props) {
           ? 'The outage will count again. The correction stays in its history.'
           : 'Status pages and SLOs will leave this outage out, and say so. Reports give both figures, and credits follow the measured one.'}
       </p>
-      {!isUndoing && <Choice label="What it was" value={kind} options={KINDS} onValue={setKind} />}
+      {draft.notice}
+      {!isUndoing && <Choice label="What it was" options={KINDS} {...draft.field('kind')} />}
       <TextArea
         label="Reason"
         hint="Public and permanent. Don’t include names."
         isProse
         rows={2}
-        value={reason}
-        onValue={setReason}
+        {...draft.field('reason')}
         required
       />
       <div className="actions">
         <Submit>{isUndoing ? 'Count as outage' : `Mark as ${CORRECTION_NAMES[kind]}`}</Submit>
-        <Cancel onClick={onCancel} />
+        <Cancel onClick={cancel} />
       </div>
     </ActionForm>
   );

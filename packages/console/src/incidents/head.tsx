@@ -12,6 +12,7 @@ import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Person } from '../parts/person.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PostUpdate } from '../status-pages/post-update.tsx';
@@ -272,21 +273,27 @@ const FORMS = {
 };
 
 export function TextForm({ action, id, onDone, onCancel }: FormProps) {
-  const [text, setText] = useState('');
+  const draft = useUnsaved(`${action} of incident ${id}`, { text: '' });
   const form = FORMS[action];
   const submit = async (): Promise<void> => {
-    const trimmed = text.trim();
+    const trimmed = draft.values.text.trim();
     if (action === 'note')
       await write('POST', route('/v1/incidents/{id}/notes', { id }), { note: trimmed });
     else await write('POST', route('/v1/incidents/{id}/resolve', { id }), { reason: trimmed });
+    draft.reset();
     onDone();
+  };
+  const cancel = (): void => {
+    draft.reset();
+    onCancel();
   };
   return (
     <ActionForm className="note-form" work={submit}>
-      <TextArea label={form.label} hint={form.hint} value={text} onValue={setText} required />
+      {draft.notice}
+      <TextArea label={form.label} hint={form.hint} {...draft.field('text')} required />
       <div className="actions">
         <Submit>{form.button}</Submit>
-        <Cancel onClick={onCancel} />
+        <Cancel onClick={cancel} />
       </div>
     </ActionForm>
   );
