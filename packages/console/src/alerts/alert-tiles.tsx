@@ -85,6 +85,7 @@ function SendTest({ channel }: { readonly channel: string }) {
   const [delivery, setDelivery] = useState<DeliveryResource | null>(null);
   const act = useAction();
   const send = async (): Promise<void> => {
+    setDelivery(null);
     setDelivery(await write('POST', route('/v1/channels/{id}/test', { id: channel }), undefined));
   };
   return (

@@ -29,6 +29,28 @@ interface LineProps extends Props {
   readonly onFailing: (id: string, isFailing: boolean) => void;
 }
 
+function useLine(id: string, onTested: () => void) {
+  const [tested, setTested] = useState<DeliveryResource | null>(null);
+  const [isOpen, setOpen] = useState(false);
+  const [isEditing, setEditing] = useState(false);
+  const act = useAction();
+  // The form tests its own values, so an outcome for the stored ones would contradict it.
+  const onEditing = (is: boolean): void => {
+    setTested(null);
+    setEditing(is);
+  };
+  const toggle = (): void => {
+    setOpen(!isOpen);
+    setEditing(false);
+  };
+  const test = async (): Promise<void> => {
+    setTested(null);
+    setTested(await write('POST', route('/v1/channels/{id}/test', { id }), undefined));
+    onTested();
+  };
+  return { tested, isOpen, isEditing, act, onEditing, toggle, test };
+}
+
 export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LineProps) {
   const { channel, reload } = props;
   const { id } = channel;
@@ -39,13 +61,10 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
   });
   const isFailing = hasLastFailed(deliveries.data ?? []);
   useEffect(() => onFailing(id, isFailing), [onFailing, id, isFailing]);
-  const [tested, setTested] = useState<DeliveryResource | null>(null);
-  const [isOpen, setOpen] = useState(false);
-  const act = useAction();
-  const test = async (): Promise<void> => {
-    setTested(await write('POST', route('/v1/channels/{id}/test', { id }), undefined));
-    deliveries.reload();
-  };
+  const { tested, isOpen, isEditing, act, onEditing, toggle, test } = useLine(
+    id,
+    deliveries.reload,
+  );
   return (
     <section className="channel" aria-label={id}>
       <div className="channel-line">
@@ -54,7 +73,7 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
           className="quiet"
           aria-expanded={isOpen}
           title={`${id} (${channel.type})`}
-          onClick={() => setOpen(!isOpen)}
+          onClick={toggle}
         >
           <Icon name="chevron" />
           <Logo type={channel.type} />
@@ -67,7 +86,7 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
           channel.only && <span className="tag">only {namesOf(channel.only)}</span>
         )}
         {deliveries.data !== null && <LastDelivery deliveries={deliveries.data} />}
-        {mayWrite && (
+        {mayWrite && !isEditing && (
           <button type="button" disabled={act.isBusy} onClick={() => act.run(test)}>
             {act.isBusy ? 'Sending…' : 'Send test'}
           </button>
@@ -79,8 +98,8 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
         </p>
       )}
       <ErrorMessage error={act.error ?? deliveries.error} />
-      {tested !== null && <Tested delivery={tested} />}
-      {isOpen && mayWrite && <Settings {...props} />}
+      {tested !== null && !isEditing && <Tested delivery={tested} />}
+      {isOpen && mayWrite && <Settings {...props} isEditing={isEditing} onEditing={onEditing} />}
       {channel.type === 'email' && !channel.only && (
         <Approval channel={channel} reload={reload} isBrief={!isOpen} />
       )}
@@ -109,9 +128,13 @@ function Tested({ delivery: { state, lastError } }: { readonly delivery: Deliver
   );
 }
 
-function Settings({ channel, all, reload }: Props) {
-  const [isEditing, setEditing] = useState(false);
-  const close = (): void => setEditing(false);
+interface SettingsProps extends Props {
+  readonly isEditing: boolean;
+  readonly onEditing: (isEditing: boolean) => void;
+}
+
+function Settings({ channel, all, reload, isEditing, onEditing }: SettingsProps) {
+  const close = (): void => onEditing(false);
   const onSaved = (): void => {
     close();
     reload();
@@ -122,7 +145,7 @@ function Settings({ channel, all, reload }: Props) {
       <span className="grow muted">
         {'to' in channel && `To ${[channel.to].flat().join(', ')}`}
       </span>
-      <button type="button" onClick={() => setEditing(true)}>
+      <button type="button" onClick={() => onEditing(true)}>
         Edit
       </button>
       <DeleteChannel channel={channel} all={all} onDeleted={reload} />
