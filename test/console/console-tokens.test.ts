@@ -12,7 +12,9 @@ test('a token names its team, and a revoked one is not offered for copying', asy
   const browser = await startChromium(findChromium() ?? skip('there is no chromium here'));
   onTestFinished(() => browser.close());
   await api.call('PUT', '/v1/teams/token-owners', { selector: { groups: ['token-owners'] } });
-  onTestFinished(async () => void (await api.call('DELETE', '/v1/teams/token-owners')));
+  onTestFinished(async () => {
+    await api.call('DELETE', '/v1/teams/token-owners');
+  });
   const ofTeam = { name: 'of-a-team', scopes: ['read'], team: 'token-owners' };
   expect((await api.call('POST', '/v1/tokens', ofTeam)).status).toBe(201);
   const page = await browser.newPage();
