@@ -64,6 +64,9 @@ function answer(keepalive: Keepalive, deps: KeepaliveDeps): BeatReply {
   const mayWork = status !== 'revoked' && isInRing && !roster.isOutdated(agent);
   // An agent names the failures of a gap only until it is answered, and after a start its status is still `unknown`.
   if (mayWork) deps.repeaters.note(keepalive, nowMs);
+  // Unsigned results are sent once, and every status is `unknown` for a moment after a change of the key ring.
+  if (status !== 'revoked' && isInRing && keepalive.unrecordedResults !== undefined)
+    deps.onUnrecordedVotes(keepalive);
   if (status === 'unknown' && !isInRing) onStranger(keepalive);
   return {
     v: 1,
@@ -84,12 +87,11 @@ function answerEnrolled(
   nowMs: number,
   deps: KeepaliveDeps,
 ): Pick<BeatReply, 'credential' | 'lastResort'> {
-  const { credentials, onKeepalive, onMissingChecks, onUnrecordedVotes, lastResortOrders } = deps;
+  const { credentials, onKeepalive, onMissingChecks, lastResortOrders } = deps;
   const { agent, missingChecks, lastResort: report } = keepalive;
   onKeepalive(keepalive, nowMs);
   if (missingChecks !== undefined) onMissingChecks(agent, missingChecks);
   if (keepalive.overdue !== undefined) deps.onOverdue(keepalive.overdue);
-  if (keepalive.unrecordedResults !== undefined) onUnrecordedVotes(keepalive);
   const credential = credentials?.forKeepalive(keepalive);
   const lastResort = report && lastResortOrders(agent, report);
   return { ...(lastResort && { lastResort }), ...(credential !== undefined && { credential }) };

@@ -222,6 +222,19 @@ describe('a machine that stays connected', () => {
     expect(overheard.filter((job) => job.includes('private'))).toEqual([]);
   });
 
+  test('has its result counted in the first keepalive after that change of the key ring', async () => {
+    const kept = network.agent('us-1');
+    const run = network.api.call('POST', '/v1/checks', {
+      body: { url: 'https://shop.example/', timeout: '20s', regions: ['us'] },
+    });
+    await kept.beat({
+      credential: { nkey: kept.keys.nkey, expiresAt: new Date().toISOString() },
+      unrecordedResults: [kept.resultOf(await kept.nextJob(ONE_OFF))],
+    });
+    const last = (await run).text.trim().split('\n').at(-1)!;
+    expect(JSON.parse(last)).toMatchObject({ type: 'check.verdict', verdict: 'up' });
+  });
+
   test('is drained and ignored once another joins under its name', async () => {
     const beat = (machine: string) =>
       network.agent('eu-2').beat({
