@@ -80,7 +80,7 @@ test('exports signed decisions as Markdown, with their requesters', async () => 
     '--from',
     '2026-01-01',
     '--to',
-    '2026-02-01',
+    '2026-01-31',
   ];
   const ran = await tmWith(args, answer);
   expect(ran.stdout).toContain(
