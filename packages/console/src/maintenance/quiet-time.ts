@@ -8,6 +8,7 @@ import {
   type MaintenanceWindow,
   type Selector,
 } from '@trustmonitor/protocol';
+import type { FixedPeriod } from '../model/period.ts';
 import { serverNow } from '../model/server-time.ts';
 import { duration } from '../model/words.ts';
 import { cronOf, describeCron, readCron, type Recurrence } from './recurrence.ts';
@@ -127,17 +128,12 @@ export function recurrenceOf({ schedule }: Pick<MaintenanceResource, 'schedule'>
   return `${describeCron(cron)} (${timezone}), ${end}`;
 }
 
-interface Span {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
 /** A window that starts "now" reaches the server a moment later, and a time field has no seconds. */
-const pastPart = (fromMs: number, toMs: number): Span | null =>
+const pastPart = (fromMs: number, toMs: number): FixedPeriod | null =>
   toMs - fromMs > MINUTE_MS ? { fromMs, toMs } : null;
 
 /** The time that a form would exclude from uptime, but cannot: only announced time is excluded. */
-export function findPastPart(text: WindowText, nowMs: number): Span | null {
+export function findPastPart(text: WindowText, nowMs: number): FixedPeriod | null {
   if (text.uptime === 'counted' || text.schedule !== 'once' || text.starts === 'now') return null;
   return pastPart(new Date(text.from).getTime(), nowMs);
 }
@@ -150,7 +146,7 @@ export function findUnannounced(
     occurrences,
   }: Pick<MaintenanceResource, 'uptime' | 'schedule' | 'occurrences'>,
   nowMs: number,
-): Span | null {
+): FixedPeriod | null {
   const shown = occurrences.find(
     ({ endsAt }) => schedule.type === 'once' || Date.parse(endsAt) > nowMs,
   );

@@ -103,13 +103,15 @@ export function widenPeriod(period: Period, nowMs: number): Period {
   return endBy(toMs + (toMs - fromMs), 3 * (toMs - fromMs), nowMs);
 }
 
+export const widenToMinutes = ({ fromMs, toMs }: FixedPeriod): FixedPeriod => ({
+  fromMs: Math.floor(fromMs / MINUTE_MS) * MINUTE_MS,
+  toMs: toWholeMinute(toMs),
+});
+
 /** An event with some time before and after it, in whole minutes. */
 export function surround(fromMs: number, toMs: number): FixedPeriod {
   const marginMs = Math.max(10 * MINUTE_MS, (toMs - fromMs) / 4);
-  return {
-    fromMs: Math.floor((fromMs - marginMs) / MINUTE_MS) * MINUTE_MS,
-    toMs: toWholeMinute(toMs + marginMs),
-  };
+  return widenToMinutes({ fromMs: fromMs - marginMs, toMs: toMs + marginMs });
 }
 
 const ZONE = { timeZoneName: 'short' } as const;

@@ -297,7 +297,7 @@ const MILESTONES = [
   ['resolved', 'Resolved'],
 ] as const;
 
-/** The first event of each kind, in the order of time. Those that are not reached come last, like an acknowledgement that no longer holds. */
+/** The first event of each kind, in the order of time. Those that are not reached come last; a withdrawn acknowledgement is one. */
 export function milestonesOf(events: readonly TimelineEvent[], isAcknowledged: boolean) {
   const placeOf = (event: TimelineEvent | undefined) =>
     event ? events.indexOf(event) : events.length;

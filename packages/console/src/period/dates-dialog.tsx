@@ -1,7 +1,7 @@
 /** Asks for the two ends of a period, in the reader's time zone. */
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { fixPeriod, type FixedPeriod, type Period } from '../model/period.ts';
+import { fixPeriod, widenToMinutes, type FixedPeriod, type Period } from '../model/period.ts';
 import { serverNow } from '../model/server-time.ts';
 import { Dialog } from '../parts/dialog.tsx';
 import { Field } from '../parts/field.tsx';
@@ -15,11 +15,6 @@ const toLocal = (ms: number): string =>
 /** An unchanged field keeps its instant, because one hour of the year has the same local times twice. */
 const readLocal = (text: string, shownMs: number): number =>
   text === toLocal(shownMs) ? shownMs : new Date(text).getTime();
-
-const toWholeMinutes = ({ fromMs, toMs }: FixedPeriod): FixedPeriod => ({
-  fromMs: Math.floor(fromMs / MINUTE_MS) * MINUTE_MS,
-  toMs: Math.ceil(toMs / MINUTE_MS) * MINUTE_MS,
-});
 
 function readDates(from: string, to: string, shown: FixedPeriod): FixedPeriod {
   const [fromMs, toMs] = [readLocal(from, shown.fromMs), readLocal(to, shown.toMs)];
@@ -35,7 +30,7 @@ interface DatesProps {
 }
 
 export function DatesDialog({ period, onClose }: DatesProps) {
-  const [shown] = useState(() => toWholeMinutes(fixPeriod(period, serverNow())));
+  const [shown] = useState(() => widenToMinutes(fixPeriod(period, serverNow())));
   const [from, setFrom] = useState(toLocal(shown.fromMs));
   const [to, setTo] = useState(toLocal(shown.toMs));
   const show = (): Promise<void> =>
