@@ -4,10 +4,9 @@
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, open, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { openBatch, type OpenedBatch } from '@trustmonitor/evidence';
 import { loadOrCreateSigner, nodeVerifier } from '@trustmonitor/evidence/node';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -52,12 +51,14 @@ async function runProcess(
   count: number,
   end: (child: ChildProcess) => void = () => undefined,
 ): Promise<ProcessRun> {
+  // A file, because a synchronous write to a full pipe fails with EAGAIN.
+  const outputPath = join(folder, 'published');
+  await using output = await open(outputPath, 'w');
   const child = fork(
     join(import.meta.dirname, 'sealing.mjs'),
     [join(folder, 'spool'), keyFile, point, String(count)],
-    { stdio: ['ignore', 'pipe', 'inherit', 'ipc'], execArgv: [] },
+    { stdio: ['ignore', output.fd, 'inherit', 'ipc'], execArgv: [] },
   );
-  const output = text(child.stdout!);
   const exited = new Promise<NodeJS.Signals | null>((resolve) => {
     child.once('exit', (_code, signal) => resolve(signal));
   });
@@ -67,7 +68,7 @@ async function runProcess(
   const signal = await exited;
   clearInterval(feeding);
   // A line that was cut short by the end of the process was not published.
-  const lines = (await output).split('\n').slice(0, -1);
+  const lines = (await readFile(outputPath, 'utf8')).split('\n').slice(0, -1);
   const keys = ringOf(loadOrCreateSigner(keyFile));
   const published = lines.map((line) => openBatch(Buffer.from(line, 'base64'), keys, nodeVerifier));
   return { signal, published };
