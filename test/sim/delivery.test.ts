@@ -37,7 +37,7 @@ async function listBreaches(
 
 test('random nights', { timeout: 1_800_000 }, async () => {
   const breaches: string[] = [];
-  for (const seed of listSeeds(isLongRun ? 3_000 : 30)) {
+  for (const seed of listSeeds(isLongRun ? 3_000 : 30, [94000741, 94001328, 94002712])) {
     const found = await listBreaches(
       drawSetup(seed),
       (world) => playMix(seed, world),

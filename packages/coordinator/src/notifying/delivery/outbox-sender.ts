@@ -235,13 +235,14 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     const { error, code, refusedFor = null } = delivery;
     const retryIn = nextTryOf(row, delivery, this.deps.random);
     const ageMs = this.deps.clock() - row.createdAt.getTime();
+    const yieldsFor = yieldSeconds(delivery, ageMs, retryIn ?? 0);
     await this.deps.store.markFailed(row, {
       error,
       code,
       retryInSeconds: retryIn,
       refusedFor,
-      yieldSeconds: yieldSeconds(delivery, ageMs, retryIn ?? 0),
-      canHurry: canHurry(delivery),
+      yieldSeconds: yieldsFor,
+      canHurry: canHurry(delivery, yieldsFor),
       isUnconfirmed: delivery.retry === 'unconfirmed',
       hasClosed: delivery.hasClosed === true,
     });

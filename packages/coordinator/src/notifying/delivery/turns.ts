@@ -28,9 +28,11 @@ export function yieldSeconds(
   return ageMs < OVERDUE_MS ? 0 : Math.min(LONGEST_YIELD_SECONDS, retryInSeconds / 2);
 }
 
-/** Whether a new message about the same may bring the retry forward. */
-export const canHurry = ({ retry, retryAfterSeconds }: FailedDelivery): boolean =>
-  retry !== 'unconfirmed' && retryAfterSeconds === null;
+/** Whether a new message about the same may bring the retry forward once it has yielded, which must outlast a `Retry-After`. */
+export const canHurry = (
+  { retry, retryAfterSeconds }: FailedDelivery,
+  yieldsFor: number,
+): boolean => retry !== 'unconfirmed' && (retryAfterSeconds ?? 0) <= yieldsFor;
 
 /** What is still news after later messages with these keys have arrived; null if nothing is. */
 export function dropSuperseded(message: Message, keys: ReadonlySet<string>): Message | null {
