@@ -15,6 +15,7 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { startStack, type Stack } from '../support/stack.ts';
+import { confirmReview } from '../support/review.ts';
 
 let stack: Stack;
 let api: ApiClient;
@@ -225,7 +226,7 @@ test.skipIf(because('Chromium is not installed', executablePath === null))(
       await page.getByText('eu-2 is online').waitFor();
       const row = page.getByRole('row', { name: /eu-2/ });
       await row.getByRole('button', { name: 'Revoke' }).click();
-      await row.getByRole('button', { name: 'Yes' }).click();
+      await confirmReview(page);
       await row.waitFor({ state: 'detached' });
     } finally {
       await browser.close();

@@ -10,6 +10,7 @@ import { violationsIn } from '../support/axe.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { CLI } from '../support/program.ts';
 import { sharedNetwork } from '../support/shared.ts';
+import { confirmReview } from '../support/review.ts';
 
 const { api, adminTokenFile } = await sharedNetwork();
 
@@ -80,6 +81,6 @@ test('the console shows the lines to paste, and then the alert', async ({ skip }
   await press('1 hour');
   await page.getByText('Silenced alerts with these labels').waitFor();
   await press('Resolve manually');
-  await press('Yes');
+  await confirmReview(page);
   await page.getByText('manually, by').waitFor();
 });

@@ -12,6 +12,7 @@ import { findChromium, SCREENSHOTS, startChromium } from '../support/chromium.ts
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { review } from '../support/review-page.ts';
+import { confirmReview } from '../support/review.ts';
 
 const executablePath = findChromium();
 // Not the shared network: every monitor there would notify the email channel.
@@ -226,7 +227,7 @@ test('reports, SLAs and links', async ({ skip }) => {
 
   const row = links.getByRole('listitem').filter({ hasText: 'invoices, ' });
   await row.getByRole('button', { name: 'Stop sharing' }).click();
-  await row.getByRole('button', { name: 'Yes' }).click();
+  await confirmReview(page);
   await row.waitFor({ state: 'detached' });
   for (const part of ['', '/pdf', '/files/invoices'])
     expect((await fetch(url + part)).status).toBe(404);

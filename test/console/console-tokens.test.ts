@@ -5,6 +5,7 @@ import type { SignInCode } from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { sharedNetwork } from '../support/shared.ts';
+import { confirmReview } from '../support/review.ts';
 
 const { api } = await sharedNetwork();
 
@@ -28,6 +29,6 @@ test('a token names its team, and a revoked one is not offered for copying', asy
   await page.getByText('Copy it now').waitFor();
   const row = page.getByRole('listitem').filter({ hasText: 'short-lived' });
   await row.getByRole('button', { name: 'Revoke' }).click();
-  await row.getByRole('button', { name: 'Yes' }).click();
+  await confirmReview(page);
   await page.getByText('Copy it now').waitFor({ state: 'detached' });
 });

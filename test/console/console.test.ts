@@ -13,6 +13,7 @@ import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
 import { ON_TRIGGER, TriggeredOutages } from '../support/triggered-outages.ts';
+import { confirmReview } from '../support/review.ts';
 
 const executablePath = findChromium();
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
@@ -313,7 +314,7 @@ describe('the console', async () => {
     await page.getByRole('button', { name: 'Pause' }).click();
     await page.getByRole('button', { name: 'Resume' }).waitFor();
     await page.getByRole('button', { name: 'Delete' }).click();
-    await page.getByRole('button', { name: 'Yes' }).click();
+    await confirmReview(page);
     await page.waitForURL(`${api.url}/`);
   });
 

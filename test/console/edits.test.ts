@@ -7,6 +7,7 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
+import { confirmReview } from '../support/review.ts';
 
 const chromium = findChromium();
 const network = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
@@ -87,7 +88,7 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await page.getByRole('button', { name: 'Check now' }).waitFor();
     await review(page, 'edits-restored');
     await press('Delete');
-    await press('Yes');
+    await confirmReview(page);
     await press('Undo');
     const readOutcome = async () => {
       const { status } = await api.call('GET', '/v1/monitors/health');

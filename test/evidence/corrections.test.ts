@@ -15,6 +15,7 @@ import { runOutage, visitorOf } from '../../packages/coordinator/test/support/vi
 import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { CLI } from '../support/program.ts';
+import { confirmReview } from '../support/review.ts';
 
 const executablePath = findChromium();
 
@@ -88,7 +89,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       });
       await page.goto(`/incidents/${id}`);
       await press('Withdraw update');
-      await press('Yes');
+      await confirmReview(page);
       await page.getByText('No status updates.').waitFor();
       await press('More actions');
       await press('Correct outage');
@@ -109,7 +110,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await page.getByLabel('Text below Portal').fill('Your account');
       await page.getByLabel('Link of Portal').fill('https://shop.example/');
       await press('Withdraw history');
-      await press('Yes');
+      await confirmReview(page);
       await press('Save page');
       await until('the description', async () => (await visit()).text.includes('Your account'));
       await until(

@@ -28,6 +28,7 @@ import { TestProcess } from '../support/process.ts';
 import { AGENT, CLI } from '../support/program.ts';
 import { startStack, type Stack } from '../support/stack.ts';
 import { NOT_BUILT, releasedProgram } from './program.ts';
+import { confirmReview } from '../support/review.ts';
 
 const released = releasedProgram();
 const chromium = findChromium();
@@ -211,7 +212,7 @@ test.skipIf(because('Chromium is not installed', chromium === null))(
     const row = page.getByRole('row', { name: /reusable 1 of 7/ });
     await row.waitFor();
     await row.getByRole('button', { name: 'Revoke token' }).click();
-    await row.getByRole('button', { name: 'Yes' }).click();
+    await confirmReview(page);
     await row.waitFor({ state: 'detached' });
     await awaitEphemeral(0);
   },

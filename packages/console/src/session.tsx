@@ -1,7 +1,7 @@
 /** The signed-in user. */
 import type { Scope, Selectable, SessionInput, SessionResource } from '@trustmonitor/protocol';
 import { createContext, useContext } from 'react';
-import { hasStatus, remove, write } from './api/client.ts';
+import { hasStatus, remove, write, CONFIRMED } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { clearVotes } from './api/region-votes.ts';
 import { clearCache } from './api/resource.ts';
@@ -86,7 +86,7 @@ export const signIn = (by: SessionInput): Promise<SessionResource> =>
 /** Throws if the session may still be valid. */
 export async function signOut(): Promise<void> {
   try {
-    await remove('/v1/session');
+    await remove('/v1/session', CONFIRMED);
   } catch (error) {
     // 401: the session had already ended.
     if (!hasStatus(error, 401)) throw error;

@@ -24,6 +24,7 @@ export const ERROR_CATALOGUE = {
   'rotation.in_use': { title: 'Rotation in use', http: 409 },
   'channel.busy': { title: 'Channel in use', http: 409 },
   'gap.opened': { title: 'The change would take something away', http: 409 },
+  'review.required': { title: 'The action waits for a confirmation', http: 409 },
   'channel.exists': { title: 'A channel with this id already exists', http: 409 },
   'resource.exists': { title: 'A resource with this id already exists', http: 409 },
   'maintenance.exists': { title: 'A maintenance window with this id already exists', http: 409 },
@@ -107,6 +108,7 @@ export const ERROR_CATALOGUE = {
 export type ErrorCode = keyof typeof ERROR_CATALOGUE;
 
 export interface ErrorDetails {
+  readonly review?: ActReview | undefined;
   /** The location: `monitors.yaml:4:7`, `/monitors/0/quorum`, a subject, a path. */
   readonly where?: string | undefined;
   /** What the reader can do about it. */
@@ -132,12 +134,22 @@ export interface FieldError {
  */
 export type FieldFault = 'required' | 'missing' | 'unknown' | 'empty' | 'value';
 
+/** What an action would take away, in the words of a confirmation. */
+export interface ActReview {
+  readonly question: string;
+  /** The label of the button that confirms. */
+  readonly action: string;
+  readonly consequences: readonly string[];
+}
+
 /** The one error class of the project; `code` is from the closed catalogue above. */
 export class TrustMonitorError extends Error {
   readonly code: ErrorCode;
   readonly where: string | undefined;
   readonly hint: string | undefined;
   readonly fields: readonly FieldError[];
+  /** Only with `review.required`. */
+  declare readonly review?: ActReview;
   /** Private, so that a logged error does not repeat its message. */
   readonly #text: ErrorText;
 
@@ -148,6 +160,7 @@ export class TrustMonitorError extends Error {
     this.where = details.where;
     this.hint = details.hint;
     this.fields = details.fields ?? [];
+    if (details.review) this.review = details.review;
     this.#text = message;
   }
 

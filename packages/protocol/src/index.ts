@@ -236,6 +236,7 @@ export {
   type ErrorCode,
   type ErrorDetails,
   type FieldError,
+  type ActReview,
 } from './errors.ts';
 export {
   aboutField,
@@ -263,6 +264,7 @@ export {
 export { isTurnLength, parseTurn } from './api/turn.ts';
 export {
   GAPS_HEADER,
+  ASK_FIRST,
   CONFIRM_GAPS,
   REFUSE_GAPS,
   REFUSE_LOSSES,

@@ -4,7 +4,7 @@ import {
   ERROR_CATALOGUE,
   GAPS_HEADER,
   CONFIRM_GAPS,
-  REFUSE_LOSSES,
+  ASK_FIRST,
   certificateProblem,
   problemParser,
   TrustMonitorError,
@@ -47,8 +47,8 @@ export interface ApiRequest {
   /** Makes a PUT fail with `conflict` if the resource exists. */
   readonly isNew?: boolean;
   readonly onEtag?: (etag: string) => void;
-  /** Makes a write that would open a gap fail with `gap.opened` instead. */
-  readonly refusesGaps?: boolean;
+  /** Makes a write that would open a gap fail with `gap.opened`, and one that takes something away with `review.required`. */
+  readonly asksFirst?: boolean;
   /** Says that a person has agreed to the gaps of a write. */
   readonly confirmsGaps?: boolean;
 }
@@ -101,7 +101,7 @@ export async function open(
       'user-agent': 'trustmonitor-cli/5',
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-      ...(what.refusesGaps === true && { prefer: REFUSE_LOSSES }),
+      ...(what.asksFirst === true && { prefer: ASK_FIRST }),
       ...(what.confirmsGaps === true && { prefer: CONFIRM_GAPS }),
       ...(what.ifMatch !== undefined && { 'if-match': what.ifMatch }),
       ...(what.isNew === true && { 'if-none-match': '*' }),
@@ -193,6 +193,7 @@ function errorOfResponse(status: number, body: string, where: string): TrustMoni
     where: problem.errors[0]?.pointer,
     hint: problem.hint ?? hintFor(code),
     fields: problem.errors,
+    review: problem.review,
   });
 }
 

@@ -1,4 +1,4 @@
-/** A connection for commands that can change who is notified. */
+/** A connection for commands that take something away, or can change who is notified. */
 import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { isConfirmed, isInteractive } from './input/confirm.ts';
@@ -8,7 +8,7 @@ import { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { locateApi, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import { transportTo, type Transport } from '@trustmonitor/cli-base/api/transport';
 
-/** A person is asked before a write opens a gap. A script's write goes through, with a warning. */
+/** A person is asked first, in the server's words. A script's write goes through, with a warning. */
 export async function connectToChange(
   options: ApiOptions,
   { settings, terminal }: Pick<Context, 'settings' | 'terminal'>,
@@ -21,16 +21,23 @@ function askingFirst(send: Transport, terminal: Terminal): Transport {
   const warn = (text: string) =>
     terminal.say(terminal.paintStderr('yellow', printable(`Warning: ${text}`)));
   return async (request) => {
-    const refusesGaps = isInteractive(terminal) && request.query?.['dryRun'] === undefined;
+    const asksFirst = isInteractive(terminal) && request.query?.['dryRun'] === undefined;
     try {
-      return await send({ ...request, onGaps: warn, refusesGaps });
+      return await send({ ...request, onGaps: warn, asksFirst });
     } catch (error) {
-      if (!isTrustMonitorError(error, 'gap.opened')) throw error;
+      if (!isTrustMonitorError(error)) throw error;
+      const review = error.code === 'gap.opened' ? describeGaps(error) : error.review;
+      if (review === undefined) throw error;
       terminal.say('After this change:');
-      for (const { detail } of error.fields) terminal.say(printable(`  ${detail}.`));
-      if (await isConfirmed(terminal, 'Make the change anyway?'))
+      for (const sentence of review.consequences) terminal.say(printable(`  ${sentence}`));
+      if (await isConfirmed(terminal, printable(review.question)))
         return send({ ...request, confirmsGaps: true });
-      throw new TrustMonitorError('gap.opened', 'nothing was changed');
+      throw new TrustMonitorError(error.code, 'nothing was changed');
     }
   };
 }
+
+const describeGaps = ({ fields }: TrustMonitorError) => ({
+  question: 'Make the change anyway?',
+  consequences: fields.map(({ detail }) => `${detail}.`),
+});

@@ -2,15 +2,14 @@
 import { route } from '@trustmonitor/client';
 import { channelKindOf, type Channel, type DeliveryResource } from '@trustmonitor/protocol';
 import { useEffect, useState } from 'react';
-import { getVersioned, putVersioned, write } from '../api/client.ts';
+import { getVersioned, putVersioned, write, remove } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
 import { History } from '../changes/history.tsx';
 import { Approval } from '../channels/approval.tsx';
 import { ChannelForm } from '../channels/channel-form.tsx';
-import { DeleteChannel } from '../channels/delete-channel.tsx';
 import { Deliveries, LastDelivery, hasLastFailed } from '../channels/deliveries.tsx';
 import { namesOf } from '../model/selector.ts';
-import { useAction } from '../parts/act.tsx';
+import { useAction, ActionButton } from '../parts/act.tsx';
 import { ErrorMessage, LoadState } from '../parts/basics.tsx';
 import { ClientTag } from '../parts/client.tsx';
 import { Icon, Logo } from '../parts/icon.tsx';
@@ -20,7 +19,6 @@ import { useMay } from '../session.tsx';
 
 interface Props {
   readonly channel: Channel;
-  readonly all: readonly Channel[];
   readonly reload: () => void;
 }
 
@@ -133,7 +131,7 @@ interface SettingsProps extends Props {
   readonly onEditing: (isEditing: boolean) => void;
 }
 
-function Settings({ channel, all, reload, isEditing, onEditing }: SettingsProps) {
+function Settings({ channel, reload, isEditing, onEditing }: SettingsProps) {
   const close = (): void => onEditing(false);
   const onSaved = (): void => {
     close();
@@ -148,7 +146,12 @@ function Settings({ channel, all, reload, isEditing, onEditing }: SettingsProps)
       <button type="button" onClick={() => onEditing(true)}>
         Edit
       </button>
-      <DeleteChannel channel={channel} all={all} onDeleted={reload} />
+      <ActionButton
+        className="danger"
+        work={() => remove(route('/v1/channels/{id}', { id: channel.id })).then(reload)}
+      >
+        Delete
+      </ActionButton>
     </div>
   );
 }

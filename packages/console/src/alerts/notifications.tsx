@@ -115,7 +115,6 @@ function Channels({ all, reload, rules, children }: ChannelsProps) {
             <ChannelLine
               key={channel.id}
               channel={channel}
-              all={all}
               reload={reload}
               onFailing={onFailing}
               isUnrouted={unrouted?.includes(channel.id) === true}

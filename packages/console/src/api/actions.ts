@@ -10,7 +10,7 @@ import type {
 import { nameGroup } from '../model/incident-group.ts';
 import { selectorBatches } from '../model/selector.ts';
 import { clockOf, plural } from '../model/words.ts';
-import { get, remove, send, write } from './client.ts';
+import { get, remove, send, write, CONFIRMED } from './client.ts';
 import { reloadAll } from './resource.ts';
 import { showToast } from '../model/toast.ts';
 
@@ -41,7 +41,7 @@ export const acknowledge = (incident: IncidentResource): Promise<void> =>
   acknowledgeAlert({ id: incident.id, title: nameGroup(incident) });
 
 export async function unacknowledge({ id }: Pick<AlertResource, 'id'>): Promise<void> {
-  await remove(route('/v1/alerts/{id}/ack', { id }));
+  await remove(route('/v1/alerts/{id}/ack', { id }), CONFIRMED);
   showToast('No longer acknowledged. Notifications start again.');
 }
 
@@ -61,7 +61,7 @@ export async function silence(
   }
   onChange();
   showToast(`Silenced ${words} until ${clockOf(until)}.`, async () => {
-    for (const { id } of made) await remove(route('/v1/silences/{id}', { id }));
+    for (const { id } of made) await remove(route('/v1/silences/{id}', { id }), CONFIRMED);
     onChange();
   });
 }

@@ -10,10 +10,16 @@ import {
   type RequestBody,
   type Path,
 } from '@trustmonitor/client';
-import { CONFIRM_GAPS, REFUSE_LOSSES, type Problem } from '@trustmonitor/protocol';
+import {
+  CONFIRM_GAPS,
+  REFUSE_LOSSES,
+  type Problem,
+  ASK_FIRST,
+  type ActReview,
+} from '@trustmonitor/protocol';
 import { refusalWords } from '../model/field-words.ts';
 import { readUpTo, type Page } from '../model/paged.ts';
-import { askAboutGaps } from './gap-question.ts';
+import { Declined, askAbout } from './review-question.ts';
 import { served } from '../base.ts';
 import { noteServerTime } from '../model/server-time.ts';
 
@@ -23,6 +29,7 @@ export class ApiProblem extends Error {
   readonly code: string;
   readonly hint: string | null;
   readonly fields: Problem['errors'];
+  readonly review: ActReview | undefined;
 
   constructor(status: number, problem: Partial<Problem>, sent?: unknown) {
     const { message, hint, faults } = refusalWords(problem, sent);
@@ -31,6 +38,7 @@ export class ApiProblem extends Error {
     this.code = problem.code ?? 'unknown';
     this.hint = hint || null;
     this.fields = faults;
+    this.review = problem.review;
   }
 }
 
@@ -49,9 +57,12 @@ export interface RequestOptions {
 /** How long a person waits for a busy server before the console says so. */
 const PATIENCE_MS = 15_000;
 
+/** The headers of an action that needs no question, such as Undo. It still asks before it opens a gap. */
+export const CONFIRMED = { prefer: REFUSE_LOSSES };
+
 /**
  * Throws `ApiProblem` if the server refuses, and a plain error if it is unreachable. A write that would
- * open a gap in who is notified asks first.
+ * take something away asks first.
  */
 export async function send(
   method: string,
@@ -62,18 +73,27 @@ export async function send(
   try {
     return await sendOnce(method, path, {
       ...sent,
-      headers: { prefer: REFUSE_LOSSES, ...sent.headers },
+      headers: { prefer: ASK_FIRST, ...sent.headers },
     });
   } catch (error) {
-    if (!(error instanceof ApiProblem) || error.code !== 'gap.opened') throw error;
-    if (await askAboutGaps(error.fields.map(({ detail }) => detail)))
+    if (!(error instanceof ApiProblem)) throw error;
+    const review = error.code === 'gap.opened' ? describeGaps(error) : error.review;
+    if (review === undefined) throw error;
+    if (await askAbout(review))
       return sendOnce(method, path, {
         ...sent,
-        headers: { prefer: CONFIRM_GAPS, ...sent.headers },
+        headers: { ...sent.headers, prefer: CONFIRM_GAPS },
       });
-    throw new Error('Nothing was changed.', { cause: error });
+    // A form that stays open says why.
+    throw new (error.review ? Declined : Error)('Nothing was changed.', { cause: error });
   }
 }
+
+const describeGaps = ({ fields }: ApiProblem): ActReview => ({
+  question: 'This change takes something away',
+  action: 'Change anyway',
+  consequences: fields.map(({ detail }) => `${detail}.`),
+});
 
 async function sendOnce(
   method: string,
@@ -169,8 +189,11 @@ export async function write<M extends 'POST' | 'PUT' | 'PATCH', P extends PathWi
   return (response.status === 204 ? null : await response.json()) as Answer<P, Lowercase<M>>;
 }
 
-export async function remove<P extends PathWith<'delete'>>(path: Address<P>): Promise<void> {
-  await send('DELETE', path);
+export async function remove<P extends PathWith<'delete'>>(
+  path: Address<P>,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<void> {
+  await send('DELETE', path, { headers });
 }
 
 export interface Versioned<T> {

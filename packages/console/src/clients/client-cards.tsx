@@ -29,7 +29,7 @@ const pickIn = <T extends { readonly id: string }>(all: readonly T[], ids: reado
 export function ClientCards({ client, parts: { channels, pages, slas } }: CardsProps) {
   return (
     <div className="group-parts">
-      {channels !== null && <ChannelCard all={channels} own={pickIn(channels, client.channels)} />}
+      {channels !== null && <ChannelCard own={pickIn(channels, client.channels)} />}
       {pages !== null && <PageCard own={pickIn(pages, client.statusPages)} />}
       {slas !== null && <ReportCard own={pickIn(slas, client.slas)} client={client.id} />}
     </div>
@@ -50,11 +50,11 @@ interface Own<T> {
 
 const ignore = (): void => undefined;
 
-function ChannelCard({ all, own }: Own<Channel> & { readonly all: readonly Channel[] }) {
+function ChannelCard({ own }: Own<Channel>) {
   return (
     <Card title="Channel">
       {own.map((one) => (
-        <ChannelLine key={one.id} channel={one} all={all} reload={reloadAll} onFailing={ignore} />
+        <ChannelLine key={one.id} channel={one} reload={reloadAll} onFailing={ignore} />
       ))}
       <p className="muted">
         {own.length === 0

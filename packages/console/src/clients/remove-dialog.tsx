@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import type { ClientPart, ClientRemoval, ClientResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { write } from '../api/client.ts';
+import { write, CONFIRMED } from '../api/client.ts';
 import { reloadAll, useRead } from '../api/resource.ts';
 import { download, whenWitnessed } from '../evidence/download.ts';
 import { showToast } from '../model/toast.ts';
@@ -62,7 +62,7 @@ function RemoveForm({
     write('POST', '/v1/client-removals', { ...input, dryRun: true }),
   );
   const remove = async (): Promise<void> => {
-    const removal = await write('POST', '/v1/client-removals', input);
+    const removal = await write('POST', '/v1/client-removals', input, CONFIRMED);
     onRemoved({
       ...removal,
       settled: new Promise((resolve) => window.setTimeout(resolve, SETTLE_MS)),

@@ -1,6 +1,6 @@
 /** Ends the demo: the server restarts with its own agent, and without the demo's shop, monitors and regions. */
 import { useEffect, useState } from 'react';
-import { write } from '../api/client.ts';
+import { write, CONFIRMED } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Dialog } from '../parts/dialog.tsx';
@@ -8,7 +8,8 @@ import { paths } from '../routes.ts';
 
 export function EndDemoDialog({ onClose }: { readonly onClose: () => void }) {
   const [attempt, setAttempt] = useState(0);
-  const end = () => write('POST', '/v1/demo/end', undefined).then(() => setAttempt(attempt + 1));
+  const end = () =>
+    write('POST', '/v1/demo/end', undefined, CONFIRMED).then(() => setAttempt(attempt + 1));
   return (
     <Dialog className="demo-end" title="End the demo" onClose={onClose}>
       {attempt > 0 ? (

@@ -1,7 +1,7 @@
 /** Sends an incident's proof to a customer. */
 import { route } from '@trustmonitor/client';
 import type { IncidentDetail, ProofLinkResource } from '@trustmonitor/protocol';
-import { remove, write } from '../api/client.ts';
+import { remove, write, CONFIRMED } from '../api/client.ts';
 import { showToast } from '../model/toast.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Copyable, copyText } from '../parts/basics.tsx';
@@ -50,7 +50,7 @@ function ShareProof({
     const isCopied = await copyText(url);
     onDone();
     showToast(isCopied ? 'Link to the evidence copied.' : 'Evidence shared.', async () => {
-      await remove(route('/v1/incidents/{id}/proof-link', { id }));
+      await remove(route('/v1/incidents/{id}/proof-link', { id }), CONFIRMED);
       onDone();
     });
   };

@@ -98,7 +98,6 @@ function AgentRow({ agent, mayWrite, reload, isOpen, onToggle }: AgentRowProps) 
           {agent.ephemeral !== true && (
             <ActionButton
               className="danger"
-              confirm="Revoke this agent? Its results will be rejected."
               work={() =>
                 write(
                   'POST',

@@ -1,8 +1,8 @@
 /** Drains and undrains regions and agents. */
 import { route, type Route } from '@trustmonitor/client';
 import type { AgentResource, DrainResource } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
-import { ApiProblem, remove, write } from '../api/client.ts';
+import { useState } from 'react';
+import { ApiProblem, remove, write, CONFIRMED } from '../api/client.ts';
 import { ActionButton, useAction } from '../parts/act.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
@@ -56,40 +56,28 @@ interface FormProps {
 }
 
 function Undrain({ at, reload }: FormProps) {
-  return <ActionButton work={() => remove(at).then(reload)}>Undrain</ActionButton>;
+  return <ActionButton work={() => remove(at, CONFIRMED).then(reload)}>Undrain</ActionButton>;
 }
 
-function RegionForm({ at, reload }: FormProps) {
+/** Where too few would be left, the review says what forcing it costs, and offers that. */
+async function drainOrForce({ at, reload }: FormProps, reason = ''): Promise<void> {
+  await write('PUT', at, { reason }).catch((error: unknown) => {
+    if (!(error instanceof ApiProblem) || error.code !== 'drain.too_few') throw error;
+    return write('PUT', at, { reason, force: true });
+  });
+  reload();
+}
+
+function RegionForm(props: FormProps) {
   const [reason, setReason] = useState('');
   const act = useAction();
-  const drain = (force: boolean): void =>
-    act.run(async () => {
-      await write('PUT', at, { reason, force });
-      reload();
-    });
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    drain(false);
-  };
-  const isTooFew = act.error instanceof ApiProblem && act.error.code === 'drain.too_few';
   return (
-    <form className="form-row" onSubmit={submit}>
-      <Field
-        label="Reason"
-        value={reason}
-        onValue={setReason}
-        maxLength={300}
-        hint="It runs no checks until you undrain it, and is not reported as lost"
-      />
+    <form className="form-row" onSubmit={act.onSubmit(() => drainOrForce(props, reason))}>
+      <Field label="Reason" value={reason} onValue={setReason} maxLength={300} />
       <button type="submit" disabled={act.isBusy}>
         Drain
       </button>
       <ErrorMessage error={act.error} />
-      {isTooFew && (
-        <button type="button" className="danger" onClick={() => drain(true)}>
-          Drain anyway
-        </button>
-      )}
     </form>
   );
 }
@@ -102,14 +90,7 @@ interface AgentDrainProps {
 export function AgentDrain({ agent: { agent, drain }, reload }: AgentDrainProps) {
   const at = route('/v1/agents/{agent}/drain', { agent });
   if (drain !== null) return <Undrain at={at} reload={reload} />;
-  return (
-    <ActionButton
-      confirm="Drain this agent? It takes no jobs until you undrain it."
-      work={() => write('PUT', at, {}).then(reload)}
-    >
-      Drain
-    </ActionButton>
-  );
+  return <ActionButton work={() => drainOrForce({ at, reload })}>Drain</ActionButton>;
 }
 
 /** An agent shows as draining until it confirms that it takes no jobs. */

@@ -91,7 +91,6 @@ export function JoinTokens({ tokens, onRevoked }: ListProps) {
             <td className="row-actions">
               <ActionButton
                 className="danger"
-                confirm={`Revoke this token?${reusable ? ' Its agents will stop.' : ''}`}
                 work={() => remove(route('/v1/join-tokens/{id}', { id })).then(() => onRevoked(id))}
               >
                 Revoke token

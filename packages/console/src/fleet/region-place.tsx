@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import type { RegionResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { remove, write } from '../api/client.ts';
+import { remove, write, CONFIRMED } from '../api/client.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Field } from '../parts/field.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
@@ -64,7 +64,7 @@ function PlaceForm({ region: { region, location }, reload }: RegionProps) {
       />
       <Submit className="">Set location</Submit>
       {location?.source === 'set' && (
-        <ActionButton className="quiet" work={() => remove(at).then(reload)}>
+        <ActionButton className="quiet" work={() => remove(at, CONFIRMED).then(reload)}>
           Infer from name
         </ActionButton>
       )}

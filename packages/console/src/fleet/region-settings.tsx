@@ -1,6 +1,6 @@
 /** What can be changed about one region. */
 import { route } from '@trustmonitor/client';
-import { write } from '../api/client.ts';
+import { write, CONFIRMED } from '../api/client.ts';
 import { useFields } from '../parts/form.tsx';
 import { useMay } from '../session.tsx';
 import { RegionDrain } from './drain.tsx';
@@ -47,7 +47,7 @@ function RegionRemoval({ region: { region }, reload }: RegionProps) {
         region={region}
         change={{ action: 'remove' }}
         labels={['Review removal', `Remove ${region}`]}
-        apply={(signing) => write('POST', at, signing).then(reload)}
+        apply={(signing) => write('POST', at, signing, CONFIRMED).then(reload)}
       />
     </details>
   );

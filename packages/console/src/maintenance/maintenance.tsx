@@ -119,7 +119,6 @@ export function WindowRow({
         )}
         {mayWrite && state === 'running' && (
           <ActionButton
-            confirm="End it now?"
             work={() =>
               write('POST', route('/v1/maintenance/{id}/end', { id }), undefined).then(reload)
             }
@@ -128,10 +127,7 @@ export function WindowRow({
           </ActionButton>
         )}
         {mayWrite && state === 'planned' && (
-          <ActionButton
-            confirm="Cancel this maintenance?"
-            work={() => remove(route('/v1/maintenance/{id}', { id })).then(reload)}
-          >
+          <ActionButton work={() => remove(route('/v1/maintenance/{id}', { id })).then(reload)}>
             Cancel maintenance
           </ActionButton>
         )}
@@ -247,10 +243,7 @@ export function SilenceRow({
         </p>
       </div>
       {mayWrite && state !== 'ended' && (
-        <ActionButton
-          confirm="End it now?"
-          work={() => remove(route('/v1/silences/{id}', { id })).then(reload)}
-        >
+        <ActionButton work={() => remove(route('/v1/silences/{id}', { id })).then(reload)}>
           End
         </ActionButton>
       )}

@@ -16,12 +16,3 @@ export function splitManaged<T extends Pick<MonitorUptime, 'owner'>>(
     includeOwned: changed.some(({ owner }) => owner !== null),
   };
 }
-
-/** For the question before a deletion. */
-export function describeDeletion(chosen: readonly Pick<MonitorUptime, 'owner'>[]): string {
-  const { managed, owners } = splitManaged(chosen, true);
-  const kept = 'History and incidents are kept.';
-  if (managed.length === 0) return kept;
-  const which = chosen.length === 1 ? 'it' : `${managed.length} of them`;
-  return `${kept} The next apply of ${owners.join(', ')} creates ${which} again.`;
-}

@@ -17,7 +17,6 @@ import { useRegions } from '../api/regions.ts';
 import { reloadAll } from '../api/resource.ts';
 import { SecondOpinion } from '../incidents/second-opinion.tsx';
 import { QuietButton } from '../maintenance/quiet-button.tsx';
-import { describeDeletion } from '../model/managed.ts';
 import { stateOf } from '../model/monitor-filter-and-sort.ts';
 import { duration } from '../model/words.ts';
 import { Link, navigate } from '../navigation.tsx';
@@ -168,7 +167,6 @@ function Actions({ monitor }: HeadProps) {
       </ActionButton>
       <ActionButton
         className="quiet"
-        confirm={`Delete this monitor? ${describeDeletion([monitor])}`}
         work={async () => {
           await deleteAll(
             { monitors: [monitor.id], words: monitor.name },

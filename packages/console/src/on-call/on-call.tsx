@@ -143,11 +143,7 @@ function RotationSection({ rotation, names, isAsked, reload }: Props) {
       {mayWrite && opener('edit', 'Edit rotation')}
       {mayWrite && calendar && opener('convert', 'Convert to turns')}
       {mayWrite && (
-        <ActionButton
-          className="quiet"
-          confirm="Delete this rotation and its overrides?"
-          work={() => remove(path).then(reload)}
-        >
+        <ActionButton className="quiet" work={() => remove(path).then(reload)}>
           Delete
         </ActionButton>
       )}

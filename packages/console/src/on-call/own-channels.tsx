@@ -140,7 +140,6 @@ function OwnChannel({ channel, reload }: ChannelProps) {
         {!channel.default && (
           <ActionButton
             className="danger"
-            confirm="Remove this channel?"
             work={() => remove(route('/v1/on-call/me/channels/{id}', { id })).then(reload)}
           >
             Remove

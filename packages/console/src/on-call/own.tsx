@@ -24,7 +24,6 @@ export function OwnOnCallSections({ onChanged }: { readonly onChanged: () => voi
           <Copyable text={calendarUrl} label="the address" />
           <div>
             <ActionButton
-              confirm="Replace the address? The old one stops working."
               work={() => write('POST', '/v1/on-call/me/calendar', undefined).then(own.reload)}
             >
               Replace address

@@ -7,7 +7,7 @@ import { Icon, Logo } from '../parts/icon.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { SilenceButton } from '../parts/silence-button.tsx';
 import type { EditName } from './bulk-edit.tsx';
-import { describeDeletion, splitManaged } from '../model/managed.ts';
+import { splitManaged } from '../model/managed.ts';
 import { navigate } from '../navigation.tsx';
 import { paths } from '../routes.ts';
 
@@ -65,7 +65,6 @@ export function BulkActions({ chosen, onChange, onClear }: BulkProps) {
         </button>
       )}
       <ActionButton
-        confirm={`Delete ${subject.words}? ${describeDeletion(chosen)}`}
         work={() =>
           deleteAll(subject, splitManaged(chosen, true).includeOwned, onChange).then(onClear)
         }

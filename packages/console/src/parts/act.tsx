@@ -3,6 +3,7 @@ import { useState, type ButtonHTMLAttributes, type ReactNode, type SubmitEvent }
 import { asError } from '../model/errors.ts';
 import { ErrorMessage } from './basics.tsx';
 import { focusFault } from './focus.ts';
+import { Declined } from '../api/review-question.ts';
 
 /** Runs one action at a time and keeps its error. */
 export function useAction() {
@@ -13,7 +14,7 @@ export function useAction() {
     setBusy(true);
     setError(null);
     work()
-      .catch((fault: unknown) => setError(asError(fault)))
+      .catch((fault: unknown) => setError(fault instanceof Declined ? null : asError(fault)))
       .finally(() => setBusy(false));
   };
   /** Returns a form's submit handler that runs `work`. */
@@ -33,7 +34,7 @@ export function useAction() {
 type ActProps = Omit<ButtonHTMLAttributes<HTMLButtonElement>, 'onClick'> & {
   readonly work: () => Promise<void>;
   readonly children: ReactNode;
-  /** A confirmation prompt, for irreversible actions. A function finds it at the click, or null if none is needed. */
+  /** A question for an action that the server does not review. A function finds it at the click, or null if none is needed. */
   readonly confirm?: string | (() => Promise<string | null>) | undefined;
 };
 

@@ -129,7 +129,6 @@ function Passkeys({ account: { passkeys }, reload }: WayProps) {
             </div>
             <ActionButton
               className="danger"
-              confirm="Remove this passkey?"
               work={() => remove(route('/v1/account/passkeys/{id}', { id })).then(reload)}
             >
               Remove
@@ -164,11 +163,7 @@ function Password({ account: { hasPassword, passkeys }, reload }: WayProps) {
       </ActionForm>
       {hasPassword && passkeys.length > 0 && (
         <div className="actions">
-          <ActionButton
-            className="danger"
-            confirm="Sign in only with passkeys?"
-            work={() => remove('/v1/account/password').then(reload)}
-          >
+          <ActionButton className="danger" work={() => remove('/v1/account/password').then(reload)}>
             Remove password
           </ActionButton>
         </div>

@@ -23,12 +23,6 @@ interface PersonProps {
 
 const KINDS = { account: null, oidc: 'Single sign-on', token: 'API token' } as const;
 
-const REMOVALS = {
-  account: 'Remove this person? Their sessions end, and API tokens that they created are revoked.',
-  oidc: 'Remove this person? They can sign in again until they are off the TM_OIDC_* lists.',
-  token: 'Revoke this token? Its sessions end too.',
-} as const;
-
 export function Person(props: PersonProps) {
   const { user, teams, managed } = props;
   const [isOpen, setOpen] = useState(false);
@@ -87,7 +81,6 @@ function Manage({ user, managed, reload }: PersonProps) {
         )}
         <ActionButton
           className="danger"
-          confirm={REMOVALS[kind]}
           work={() => remove(route('/v1/users/{id}', { id })).then(reload)}
         >
           {kind === 'token' ? 'Revoke token' : 'Remove person'}

@@ -61,7 +61,6 @@ export function Teams({ teams }: { readonly teams: Resource<{ data: TeamResource
                 </button>
                 <ActionButton
                   className="danger"
-                  confirm="Delete this team? Its monitors stay."
                   work={() => remove(route('/v1/teams/{id}', { id: team.id })).then(close)}
                 >
                   Delete

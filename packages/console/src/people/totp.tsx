@@ -25,10 +25,7 @@ export function Totp({ isOn, reload }: { readonly isOn: boolean; readonly reload
             {isOn ? 'On: your password also needs a code.' : 'Require a code with your password.'}
           </span>
           {isOn ? (
-            <ActionButton
-              confirm="Turn it off?"
-              work={() => remove('/v1/account/totp').then(reload)}
-            >
+            <ActionButton work={() => remove('/v1/account/totp').then(reload)}>
               Turn off
             </ActionButton>
           ) : (

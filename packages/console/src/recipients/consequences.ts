@@ -1,5 +1,5 @@
-/** Sentences that say whom alerts would miss, for forms and confirmations. */
-import type { Channel, StatusPage, UserResource } from '@trustmonitor/protocol';
+/** Sentences that say whom alerts would miss, for forms. */
+import type { UserResource } from '@trustmonitor/protocol';
 
 const MAX_NAMED = 5;
 
@@ -25,18 +25,4 @@ export function caveatsOf({
   }
   if (acting.length === 0) caveats.push('cannot acknowledge as a viewer');
   return caveats.length === 0 ? [] : [`${name} ${caveats.join(', and ')}.`];
-}
-
-/** What stops besides alerts when a channel is deleted. The server says which alerts would. */
-export function lossesWithout(
-  { id, type }: Pick<Channel, 'id' | 'type'>,
-  all: readonly Pick<Channel, 'id' | 'type'>[],
-  pages: readonly Pick<StatusPage, 'title' | 'updates'>[],
-): string[] {
-  const isLastMail = type === 'email' && all.every((one) => one.type !== type || one.id === id);
-  const titles = pages.filter(({ updates }) => updates?.channel === id).map(({ title }) => title);
-  return [
-    ...(isLastMail ? ['It is the last email channel, so invitations are not mailed.'] : []),
-    ...(titles.length === 0 ? [] : [`The subscribers of ${some(titles)} get no more mail.`]),
-  ];
 }

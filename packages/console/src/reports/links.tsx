@@ -34,11 +34,7 @@ export function SharedLinks({
                 <bdi>{title}</bdi>
               </a>
               <Copyable text={link.url} label={`the link to ${title}`} />
-              {mayWrite && (
-                <ActionButton confirm="Disable this link?" work={stop}>
-                  Stop sharing
-                </ActionButton>
-              )}
+              {mayWrite && <ActionButton work={stop}>Stop sharing</ActionButton>}
             </li>
           );
         })}

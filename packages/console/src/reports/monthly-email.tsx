@@ -13,6 +13,7 @@ import { periodInWords, runningMonth, sendingInWords } from './months.ts';
 import { presentationOf, type Subject } from './requests.ts';
 import { changeSla, hasTerms } from './sla-requests.ts';
 import { serverNow } from '../model/server-time.ts';
+import { CONFIRMED } from '../api/client.ts';
 
 interface Props {
   readonly subject: Subject;
@@ -42,7 +43,11 @@ export function MonthlyEmail({ subject, monitors, sla, onSaved }: Props) {
     onSaved();
   };
   const stop = () =>
-    changeSla(subject, ({ email: _ended, ...terms }) => (hasTerms(terms) ? terms : null));
+    changeSla(
+      subject,
+      ({ email: _ended, ...terms }) => (hasTerms(terms) ? terms : null),
+      CONFIRMED,
+    );
   return (
     <Section
       title="Monthly email"

@@ -115,7 +115,8 @@ export function SlaForm({ subject, monitor, spec, shown, senders, onSaved }: Pro
             {spec !== null && (
               <ActionButton
                 className="danger"
-                confirm="Delete this SLA? Signed reports are kept."
+                // With a monthly email, the resource stays, so the server sees only an edit.
+                confirm={spec.email && 'Delete this SLA? Its monthly email stays.'}
                 work={() => removeTerms().then(onSaved)}
               >
                 Delete SLA

@@ -48,21 +48,23 @@ export async function readSla(subject: Reported, signal?: AbortSignal): Promise<
 type Change = (stored: Sla) => Sla | null;
 
 /** The terms and the monthly email are one resource, so each form changes its part of the newest. Null deletes it. */
-export async function changeSla(subject: Reported, change: Change): Promise<void> {
-  if (!('monitor' in subject)) return changeNamedSla(subject, change);
+export async function changeSla(subject: Reported, change: Change, headers = {}): Promise<void> {
+  if (!('monitor' in subject)) return changeNamedSla(subject, change, headers);
   const spec = change((await readSla(subject))?.spec ?? { credits: [] });
   const path = ownPath(subject.monitor);
-  await (spec === null ? remove(path) : write('PUT', path, spec));
+  await (spec === null ? remove(path, headers) : write('PUT', path, spec));
 }
 
-async function changeNamedSla(subject: Several, change: Change): Promise<void> {
+async function changeNamedSla(subject: Several, change: Change, headers = {}): Promise<void> {
   const all = await getAll('/v1/slas', MAX_SLAS);
   const stored = findSla(all, subject);
   const terms = change(stored === undefined ? { credits: [] } : toTerms(stored.spec));
   if (stored !== undefined) {
     const path = route('/v1/slas/{id}', { id: stored.id });
     const { name, selector } = stored.spec;
-    await (terms === null ? remove(path) : write('PUT', path, { ...terms, name, selector }));
+    await (terms === null
+      ? remove(path, headers)
+      : write('PUT', path, { ...terms, name, selector }));
   } else if (terms !== null) {
     const covered = await describeCovered(subject);
     const id = freeIdOf(

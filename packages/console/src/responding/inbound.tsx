@@ -27,12 +27,7 @@ export function InboundActions({ warning: { id, state, inbound }, onChange }: Pr
       <SilenceButton className="" subject={subject} onChange={onChange}>
         Silence alert
       </SilenceButton>
-      <ActionButton
-        confirm="Resolve this alert? It opens again if the sender repeats it."
-        work={resolve}
-      >
-        Resolve manually
-      </ActionButton>
+      <ActionButton work={resolve}>Resolve manually</ActionButton>
     </>
   );
 }

@@ -64,7 +64,6 @@ function Token({ token, mayWrite, reload }: TokenProps) {
       {mayWrite && state === 'active' && (
         <ActionButton
           className="danger"
-          confirm="Revoke this token? Its sessions end too."
           work={() => remove(route('/v1/tokens/{id}', { id })).then(reload)}
         >
           Revoke

@@ -8,7 +8,7 @@ import { useMay, useSession } from '../session.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Brand } from '../parts/brand.tsx';
 import { EndDemoHost } from '../demo/end-button.tsx';
-import { GapDialog } from '../parts/gap-dialog.tsx';
+import { ReviewDialog } from '../parts/review-dialog.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Notices } from '../parts/notice.tsx';
 import { OwnProblems } from '../parts/own-problems.tsx';
@@ -44,7 +44,7 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
           {children}
         </main>
         <Notices />
-        <GapDialog />
+        <ReviewDialog />
         <EndDemoHost />
       </div>
     </OpenAlerts>

@@ -45,7 +45,6 @@ export function ChangeSlo({ slo, reload }: Props) {
       aside={
         <ActionButton
           className="danger"
-          confirm="Delete this SLO?"
           work={async () => {
             await remove(route('/v1/slos/{id}', { id }));
             navigate(paths.slos);

@@ -71,7 +71,6 @@ export function SourcesPage() {
                   <SendTest id={id} />
                   <ActionButton
                     className="danger"
-                    confirm="Delete this source? Its open alerts are resolved."
                     work={() => remove(route('/v1/sources/{id}', { id })).then(() => onDone())}
                   >
                     Delete
@@ -148,9 +147,7 @@ function Setup({ id }: { readonly id: string }) {
       <p>{address.instructions} Keep the key secret.</p>
       <Copyable label="configuration" text={address.snippet} />
       <div className="actions">
-        <ActionButton confirm="Rotate the key? The old one stops working." work={rotate}>
-          Rotate key
-        </ActionButton>
+        <ActionButton work={rotate}>Rotate key</ActionButton>
       </div>
     </div>
   );

@@ -154,7 +154,6 @@ function EditForm({ incident, reload }: ShownProps) {
         <Cancel onClick={reload} />
         <ActionButton
           className="danger"
-          confirm="Delete it from the status page? Sent messages stay."
           work={() => remove(path).then(() => navigate(paths.incidents))}
         >
           Delete incident

@@ -22,12 +22,7 @@ export function FormerMonitors({ page: id }: { readonly page: string }) {
             <span className="grow">
               <bdi>{name}</bdi> <span className="muted">{plural(incidents, 'incident')}</span>
             </span>
-            <ActionButton
-              confirm="Links to its incidents will stop working. Withdraw them?"
-              work={() => withdraw(monitor)}
-            >
-              Withdraw history
-            </ActionButton>
+            <ActionButton work={() => withdraw(monitor)}>Withdraw history</ActionButton>
           </li>
         ))}
       </ul>

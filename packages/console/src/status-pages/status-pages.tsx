@@ -132,7 +132,6 @@ function PageButtons({ id, onEdit, onGone }: ButtonsProps) {
       <ActionButton
         className="danger"
         aria-label={`Delete ${id}`}
-        confirm="Delete this status page?"
         work={() => remove(route('/v1/status-pages/{id}', { id })).then(onGone)}
       >
         Delete

@@ -66,9 +66,7 @@ function SubscriberRow({ subscriber, onRemove }: RowProps) {
       </span>
       {suspendedAt !== null && <span className="tag warn">suspended</span>}
       <span className="tag">{confirmedAt === null ? `${kind}, unconfirmed` : kind}</span>
-      <ActionButton confirm="Remove this subscriber?" work={onRemove}>
-        Remove
-      </ActionButton>
+      <ActionButton work={onRemove}>Remove</ActionButton>
     </li>
   );
 }

@@ -125,7 +125,6 @@ function UpdateRow({ update, mayWrite, reload }: RowProps & { readonly mayWrite:
             Edit update
           </button>
           <ActionButton
-            confirm="Take it off status pages? Sent messages cannot be recalled."
             work={() => remove(route('/v1/status-updates/{id}', { id: update.id })).then(reload)}
           >
             Withdraw update

@@ -1,7 +1,7 @@
 /** The clients of a service that are banned for flooding it. */
 import { route } from '@trustmonitor/client';
 import type { TrafficBanResource } from '@trustmonitor/protocol';
-import { remove } from '../api/client.ts';
+import { remove, CONFIRMED } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
@@ -71,7 +71,9 @@ function Ban({ ban, reload }: { readonly ban: TrafficBanResource; readonly reloa
         </p>
       </div>
       {mayLift && state !== 'lifting' && (
-        <ActionButton work={() => remove(route('/v1/traffic-bans/{id}', { id })).then(reload)}>
+        <ActionButton
+          work={() => remove(route('/v1/traffic-bans/{id}', { id }), CONFIRMED).then(reload)}
+        >
           Lift ban
         </ActionButton>
       )}

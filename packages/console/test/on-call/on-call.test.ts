@@ -1,7 +1,7 @@
 /** What the on-call forms write, and what they say before a change. */
 import { newIdOf, type Channel, type RoutingInput } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { caveatsOf, lossesWithout } from '../../src/recipients/consequences.ts';
+import { caveatsOf } from '../../src/recipients/consequences.ts';
 import { fixSkipping, NEXT, withRotation } from '../../src/on-call/routing-rule.ts';
 import { isUnrouted, withAllChannels } from '../../src/alerts/default-rule.ts';
 import { valueWords } from '../../src/model/field-words.ts';
@@ -39,15 +39,6 @@ test('people who could not handle an alert are named', () => {
   expect(of({ role: 'viewer' }, { role: 'admin', team: 'pay' })).toContain('acknowledge only');
   expect(caveatsOf({ name: 'Vi', state: 'invited', roles: [{ role: 'viewer' }] })).toEqual([
     'Vi has not accepted the invitation, and cannot acknowledge as a viewer.',
-  ]);
-});
-
-test('a deletion names what else the channel carries', () => {
-  const mail = { id: 'mail', type: 'email' } as const;
-  const pages = [{ title: 'Shop', updates: { channel: 'mail' } }];
-  expect(lossesWithout(mail, [mail], []).join()).toContain('last email channel');
-  expect(lossesWithout(mail, [mail, { ...mail, id: 'other' }], pages)).toEqual([
-    'The subscribers of Shop get no more mail.',
   ]);
 });
 

@@ -32,6 +32,7 @@ import { reportIgnored } from './http/ignored.ts';
 import { stirAfterWrites } from './http/stir-after-writes.ts';
 import { makeHoldable } from '../platform/store/held-commit.ts';
 import { installServerTime } from './http/server-time.ts';
+import { ActReviews } from './http/act-review.ts';
 
 export type Api = FastifyInstance;
 
@@ -81,9 +82,10 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
   installServerTime(app, context.clock);
   startHousekeeping(app, context);
   await guard.run();
-  const database = installDryRuns(app, makeHoldable(context.database));
-  const review = new GapReview({ ...context, database });
+  const acts = new ActReviews(installDryRuns(app, makeHoldable(context.database)));
+  const review = new GapReview({ ...context, database: acts.database });
   review.install(app);
+  acts.install(app);
   installIdempotency(app, context);
   const urgentDatabase = makeHoldable(context.urgentDatabase);
   await addRoutes(app, { ...context, database: review.database, urgentDatabase }, guard);

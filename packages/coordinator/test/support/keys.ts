@@ -33,6 +33,8 @@ export interface AgentSpec {
   /** False: the broker knows the agent, and the key ring does not. */
   readonly enrolled?: boolean;
   readonly revoked?: boolean;
+  /** Default: `test`. */
+  readonly operator?: string;
 }
 
 export interface AgentKeys extends AgentSpec {
@@ -146,9 +148,10 @@ function ringOf(
       { ...jwkOf(push.publicKey), ...common, ...PUSH, role: 'agent-vote' as const },
       ...agents
         .filter(({ enrolled }) => enrolled !== false)
-        .map(({ agent, region, group, signer, revoked }): RingKey => ({
+        .map(({ agent, region, group, signer, revoked, operator = 'test' }): RingKey => ({
           ...jwkOf(signer.publicKey),
           ...common,
+          operator,
           revokedAtLogSize: revoked === true ? 1 : null,
           role: 'agent-vote',
           agent,
@@ -161,7 +164,10 @@ function ringOf(
       key: jwkOf(enrolment.publicKey),
       regions: [
         ...new Map(
-          agents.map(({ region, group }) => [region, { region, group, operator: 'test' }]),
+          agents.map(({ region, group, operator = 'test' }) => [
+            region,
+            { region, group, operator },
+          ]),
         ),
       ].map(([, place]) => place),
       maxAgentsPerRegion: 2,

@@ -1,6 +1,6 @@
 /** Browsers of invited people, and an authenticator that answers as Web Authentication describes. */
 import type { Problem, RoleGrant, UserLink } from '@trustmonitor/protocol';
-import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { createHash, createHmac, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import { ApiClient, type Answer, type Request } from './api-client.ts';
@@ -133,4 +133,15 @@ export async function mailedLink(
     () => smtp.mails.filter((one) => one.to[0] === to)[count - 1],
   );
   return secretOf(mail.text.replace(/=\r\n/g, '').replaceAll('=3D', '='));
+}
+
+/** RFC 6238, independent of the server's library. */
+export function codeOf(secret: string, step: number): string {
+  const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
+  const bits = secret.replace(/./g, (one) => digits.indexOf(one).toString(2).padStart(5, '0'));
+  const key = Buffer.from(BigInt(`0b${bits}`).toString(16).padStart(40, '0'), 'hex');
+  const counter = Buffer.alloc(8);
+  counter.writeBigUInt64BE(BigInt(step));
+  const mac = createHmac('sha1', key).update(counter).digest();
+  return String((mac.readUInt32BE(mac[19]! & 15) & 0x7fffffff) % 1e6).padStart(6, '0');
 }

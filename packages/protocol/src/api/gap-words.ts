@@ -10,6 +10,9 @@ export const REFUSE_GAPS = 'handling=strict';
 /** Also refuses a write that takes a monitor from what refers to it. Released scripts do not expect that. */
 export const REFUSE_LOSSES = `${REFUSE_GAPS}, refuse-losses`;
 
+/** Also holds back an action that takes something away, such as a deletion, and responds with its review. */
+export const ASK_FIRST = `${REFUSE_LOSSES}, review`;
+
 /** The value of `Prefer` with which a refused write is repeated once a person has agreed. Its gaps send no notice. */
 export const CONFIRM_GAPS = 'gaps-confirmed';
 

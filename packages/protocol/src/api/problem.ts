@@ -21,6 +21,12 @@ export const Problem = Type.Object({
   code: Type.String(),
   hint: Type.Optional(Type.String()),
   errors: Type.Array(Type.Object({ pointer: Type.String(), detail: Type.String(), parts: Parts })),
+  review: Type.Optional(
+    Type.Object(
+      { question: Type.String(), action: Type.String(), consequences: Type.Array(Type.String()) },
+      { description: 'With the code `review.required`: what the action would take away.' },
+    ),
+  ),
   requestId: Type.String(),
 });
 export type Problem = Static<typeof Problem>;

@@ -6,12 +6,13 @@ import {
   type AgentUpgradeStep,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import { type ApiClient } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { EXIT } from '@trustmonitor/cli-base/exit';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { printable } from '@trustmonitor/cli-base/output/printable';
 import { plural } from '@trustmonitor/cli-base/output/words';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 const PATH = '/v1/agent-upgrade';
 const POLL_MS = 1_000;
@@ -33,7 +34,7 @@ export function upgradeCommand(context: Context): Command {
     )
     .action(async (agents: string[], _own: unknown, command: Command) => {
       const options = command.optsWithGlobals<Options>();
-      const api = await connectApi(options, context.settings);
+      const api = await connectToChange(options, context);
       if (options.cancel === true) return cancel(api, agents, context);
       await warnOfOffline(api, context);
       const input = { dryRun: options.dryRun === true, ...(agents.length > 0 && { agents }) };

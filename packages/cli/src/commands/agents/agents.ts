@@ -17,6 +17,7 @@ import { drainCommand, undrainCommand } from './drains.ts';
 import { functionCommand } from './function/function.ts';
 import { inviteCommand, tokensCommand } from './join-tokens.ts';
 import { withVerbs } from '../../platform/verbs/noun.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 export function command(context: Context): Command {
   const list = async (_own: unknown, called: Command): Promise<void> => {
@@ -51,7 +52,7 @@ function revokeCommand(context: Context): Command {
     .argument('<agent>', 'its name')
     .action(async (agent: string, _own: unknown, command: Command) => {
       const options = command.optsWithGlobals<ApiOptions>();
-      const api = await connectApi(options, context.settings);
+      const api = await connectToChange(options, context);
       const { version } = await api.post(
         route('/v1/agents/{agent}/revoke', { agent }),
         KeyRingResource,

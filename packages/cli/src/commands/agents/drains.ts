@@ -8,6 +8,7 @@ import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { EXIT } from '@trustmonitor/cli-base/exit';
 import { withApi } from '../../platform/input/options.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 type DrainKind = 'region' | 'agent';
 
@@ -42,7 +43,7 @@ export function drainCommand(context: Context, kind: DrainKind): Command {
     .action(async (name: string, _own: unknown, command: Command) => {
       const options = command.optsWithGlobals<DrainOptions>();
       const { reason, force } = options;
-      const api = await connectApi(options, context.settings);
+      const api = await connectToChange(options, context);
       await api.put(drainPath(kind, name), DrainResource, { reason, force });
       const back = `When the work is done: trustmonitor ${kind}s undrain ${name}`;
       if (kind === 'agent' && !(await isConfirmed(api, name))) {

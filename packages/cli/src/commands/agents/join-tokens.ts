@@ -20,6 +20,7 @@ import {
 } from '../../platform/input/options.ts';
 import { instant, plural } from '@trustmonitor/cli-base/output/words';
 import { withVerbs } from '../../platform/verbs/noun.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 interface InviteOptions extends ApiDataOptions {
   readonly region: string;
@@ -100,7 +101,10 @@ export function tokensCommand(context: Context): Command {
     .description('revoke a join token, and the ephemeral agents that joined with it')
     .argument('<id>', 'its ID in the list')
     .action(async (id: string, _own: unknown, command: Command) => {
-      const api = await connectApi(command.optsWithGlobals<ApiOptions>(), settings);
+      const api = await connectToChange(command.optsWithGlobals<ApiOptions>(), {
+        settings,
+        terminal,
+      });
       await api.delete(route('/v1/join-tokens/{id}', { id }));
       terminal.say(`The join token ${id} is revoked, with any agents that joined with it.`);
     });

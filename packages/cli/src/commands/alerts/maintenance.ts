@@ -32,6 +32,7 @@ import {
 import { isConfirmed } from '../../platform/input/confirm.ts';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, Fields, View } from '../../platform/verbs/view.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 const NOTE = `It is announced in the log, signed, before it begins. It is excluded from uptime
 figures, except for time before it was announced, or with --counted. Checks
@@ -198,7 +199,7 @@ function endCommand(context: Context): Command {
     .argument('<maintenance>', 'the window')
     .action(async (id: string, options: ApiDataOptions) => {
       const { terminal, settings } = context;
-      const api = await connectApi(options, settings);
+      const api = await connectToChange(options, { settings, terminal });
       const window = await api.post(route('/v1/maintenance/{id}/end', { id }), MaintenanceResource);
       if (options.json === true) terminal.json(window);
       else

@@ -25,6 +25,7 @@ import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 import { instant } from '@trustmonitor/cli-base/output/words';
 import { sayDependents } from './dependents.ts';
 import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 interface AddOptions extends ApiDataOptions, SelectorOptions {
   readonly all?: boolean;
@@ -98,9 +99,7 @@ function endCommand(context: Context): Command {
     .description('end a silence; notifications of open incidents are sent then')
     .argument('<id>', 'the silence')
     .action(async (id: string, options: ApiDataOptions) => {
-      await (
-        await connectApi(options, context.settings)
-      ).delete(route('/v1/silences/{id}', { id }));
+      await (await connectToChange(options, context)).delete(route('/v1/silences/{id}', { id }));
       if (options.json !== true) context.terminal.print(`Silence ${id} is over.`);
     });
 }

@@ -19,6 +19,7 @@ import { instant } from '@trustmonitor/cli-base/output/words';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, View } from '../../platform/verbs/view.ts';
 import type { Fields } from '../../platform/verbs/view.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 interface Flags extends Partial<Omit<Source, 'id' | 'labels'>> {
   readonly label: readonly string[];
@@ -88,7 +89,7 @@ function testCommand({ settings, terminal }: Context): Command {
 function rotateCommand(context: Context): Command {
   return commandOfOne('rotate', 'give a source a new key; the old one stops working').action(
     async (id: string, options: ApiDataOptions) => {
-      const api = await connectApi(options, context.settings);
+      const api = await connectToChange(options, context);
       const path = route('/v1/sources/{id}/rotate', { id });
       print(await api.post(path, SourceResource, undefined), { ...context, options });
     },

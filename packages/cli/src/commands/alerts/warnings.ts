@@ -19,6 +19,7 @@ import { instant } from '@trustmonitor/cli-base/output/words';
 import { findToAcknowledge } from './firing.ts';
 import { printAlerts } from './incidents.ts';
 import { withVerbs } from '../../platform/verbs/noun.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 interface ListOptions extends ApiDataOptions {
   readonly all?: boolean;
@@ -104,7 +105,7 @@ function resolveCommand({ terminal, settings }: Context): Command {
     .description('resolve the alert of a source; it opens again if the sender repeats it')
     .argument('<id>', 'id of the warning, or "latest"')
     .action(async (id: string, options: ApiDataOptions) => {
-      const api = await connectApi(options, settings);
+      const api = await connectToChange(options, { settings, terminal });
       const path = route('/v1/warnings/{id}/resolve', { id: await idOf(api, id) });
       const warning = await api.post(path, WarningResource, undefined);
       if (options.json === true) terminal.json(warning);

@@ -111,23 +111,9 @@ async function remove(name: string, options: Options, context: Context): Promise
     });
   const preview = await ask(true);
   await requirePossible(preview, options);
-  const isAsked = !dryRun && isInteractive(terminal);
-  let { emailReport = false } = options;
-  if (isAsked) {
-    printParts(preview, context);
-    if (!(await isConfirmed(terminal, printable(`Remove ${name}? This cannot be undone.`)))) {
-      terminal.say('Nothing was changed.');
-      return;
-    }
-    if (preview.email !== null && !emailReport)
-      emailReport = await isConfirmed(
-        terminal,
-        printable(`Email the last report to ${preview.email.to.join(', ')}?`),
-      );
-  }
   const removal = dryRun ? preview : await ask(false);
   if (json === true) terminal.json(removal);
-  else if (!isAsked) printParts(removal, context);
+  else printParts(removal, context);
   terminal.say(
     dryRun
       ? 'This was a dry run: nothing was changed.'
@@ -135,7 +121,16 @@ async function remove(name: string, options: Options, context: Context): Promise
   );
   const held = describeHeld(removal, options);
   if (held !== null) terminal.say(printable(`Because ${held}, ${INCLUDE_OWNED}.`));
-  if (!dryRun) await deliverReports(api, name, removal, { ...options, emailReport }, context);
+  if (dryRun) return;
+  const emailReport =
+    options.emailReport === true ||
+    (removal.email !== null &&
+      isInteractive(terminal) &&
+      (await isConfirmed(
+        terminal,
+        printable(`Email the last report to ${removal.email.to.join(', ')}?`),
+      )));
+  await deliverReports(api, name, removal, { ...options, emailReport }, context);
 }
 
 async function deliverReports(

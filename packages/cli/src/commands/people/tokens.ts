@@ -16,6 +16,7 @@ import { timeOf } from '../../platform/input/times.ts';
 import type { Column } from '@trustmonitor/cli-base/output/table';
 import { ago } from '@trustmonitor/cli-base/output/words';
 import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 interface CreateOptions extends ApiDataOptions {
   readonly scope?: string[];
@@ -93,7 +94,7 @@ function revokeCommand({ settings, terminal }: Context): Command {
     .description('revoke an API token')
     .argument('<token>', 'its id or its name')
     .action(async (given: string, options: ApiDataOptions) => {
-      const api = await connectApi(options, settings);
+      const api = await connectToChange(options, { settings, terminal });
       const { id } = await findToken(api, given);
       await api.delete(route('/v1/tokens/{id}', { id }));
       if (options.json === true) terminal.json({ id, state: 'revoked' });

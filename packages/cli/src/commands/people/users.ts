@@ -4,7 +4,6 @@ import {
   ListedSession,
   PageOf,
   ROLES,
-  TrustMonitorError,
   UserLink,
   UserResource,
   type RoleGrant,
@@ -13,7 +12,6 @@ import { Command, InvalidArgumentError } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
 import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
-import { isConfirmed } from '../../platform/input/confirm.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Column } from '@trustmonitor/cli-base/output/table';
 import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
@@ -122,11 +120,6 @@ function removeCommand({ settings, terminal }: Context): Command {
     .description('remove a person, with their sessions and the API tokens that they created')
     .argument('<user>', WHO)
     .action(async (id: string, options: ApiDataOptions) => {
-      if (
-        !(await isConfirmed(terminal, `Remove ${id}, and revoke the tokens that they created?`))
-      ) {
-        throw new TrustMonitorError('input.invalid', 'nobody was removed');
-      }
       await (
         await connectToChange(options, { settings, terminal })
       ).delete(route('/v1/users/{id}', { id }));
@@ -155,7 +148,7 @@ function signOutCommand({ settings, terminal }: Context): Command {
     .argument('<user>', WHO)
     .argument('[session]', 'only this one')
     .action(async (user: string, one: string | undefined, options: ApiDataOptions) => {
-      const api = await connectApi(options, settings);
+      const api = await connectToChange(options, { settings, terminal });
       const ids = (await sessionsOf(api, user))
         .map(({ id }) => id)
         .filter((id) => id === (one ?? id));

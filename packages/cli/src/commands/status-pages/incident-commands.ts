@@ -12,7 +12,7 @@ import {
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { readTextFile } from '@trustmonitor/cli-base/read-within';
-import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import { type ApiClient } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { timeOf } from '../../platform/input/times.ts';
@@ -24,6 +24,7 @@ import {
   resolveIncident,
 } from '../../platform/input/incident-id.ts';
 import type { Verbs } from '../../platform/verbs/noun.ts';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 interface Options extends ApiDataOptions {
   readonly page: string;
@@ -54,12 +55,12 @@ export const declaringVerbs = (context: Context): Pick<Verbs, 'add' | 'edit' | '
 export const publicCommands = (context: Context): Command[] =>
   [declared, update, correct, withdraw, postmortem].map((make) => make(context));
 
-function subcommand(name: string, { settings }: Context, run: Run): Command {
+function subcommand(name: string, context: Context, run: Run): Command {
   const command = withApiData(new Command(name));
   return command.action(async () => {
     // The parent has options of the same names, and consumes them.
     const options = command.optsWithGlobals<Options>();
-    await run(await connectApi(options, settings), options, command.args);
+    await run(await connectToChange(options, context), options, command.args);
   });
 }
 

@@ -20,6 +20,7 @@ import { plural } from '@trustmonitor/cli-base/output/words';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, View } from '../../platform/verbs/view.ts';
 import { printable } from '@trustmonitor/cli-base/output/printable';
+import { connectToChange } from '../../platform/ask-first.ts';
 
 export function command(context: Context): Command {
   const view: View<StatusPage> = {
@@ -121,7 +122,7 @@ function withdrawCommand({ terminal, settings }: Context): Command {
     .argument('<status-page>', 'its id or title')
     .argument('<monitor>', 'id or name of a monitor that has left it')
     .action(async (id: string, monitor: string, options: ApiDataOptions) => {
-      const api = await connectApi(options, settings);
+      const api = await connectToChange(options, { settings, terminal });
       await api.delete(route('/v1/status-pages/{id}/former-monitors/{monitor}', { id, monitor }));
       terminal.say(`Withdrew ${monitor} from ${id}. Links to its incidents there stop working.`);
     });

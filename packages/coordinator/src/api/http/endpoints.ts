@@ -1,5 +1,6 @@
 /** Declares the API's documented routes. Pages and files are plain Fastify routes: see `browser.ts`. */
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
+import type { ActReview } from '@trustmonitor/protocol';
 import type {
   ContextConfigDefault,
   FastifyContextConfig,
@@ -32,6 +33,12 @@ interface Endpoint<P, Q, H, B, R> extends Pick<
   /** How it is limited to a team. Without this, it is refused to people who are limited to one. */
   readonly teams?: TeamRule;
   readonly config?: FastifyContextConfig;
+  /** What it takes away, for a caller who asks first: see `act-review.ts`. Null if this request takes nothing. */
+  readonly review?: (
+    request: Parameters<
+      TypedRoute<{ params: P; querystring: Q; headers: H; body: B; response: R }>['handler']
+    >[0],
+  ) => Promise<ActReview | null> | ActReview | null;
   /** Default: derived from the method and the path. */
   readonly operationId?: string;
   readonly summary: string;
@@ -55,12 +62,22 @@ export function endpoints(app: Router, tag: string): Endpoints {
     (method: string): Declare =>
     (
       url,
-      { scope, teams, config, preValidation, preHandler, validatorCompiler, handler, ...schema },
+      {
+        scope,
+        teams,
+        config,
+        review,
+        preValidation,
+        preHandler,
+        validatorCompiler,
+        handler,
+        ...schema
+      },
     ) => {
       const route = {
         method,
         url,
-        config: { ...config, scope, teams },
+        config: { ...config, scope, teams, review },
         schema: { ...schema, tags: [tag] },
         preValidation,
         preHandler,

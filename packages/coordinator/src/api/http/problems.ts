@@ -154,7 +154,7 @@ export function problemOfError(error: unknown, log: Logger): Problem {
 }
 
 function problemOf(error: TrustMonitorError, requestId: string): Problem {
-  const { http, title } = ERROR_CATALOGUE[error.code];
+  const [{ http, title }, { review }] = [ERROR_CATALOGUE[error.code], error];
   return {
     type: `${DOCS}#${error.code}`,
     title,
@@ -166,6 +166,7 @@ function problemOf(error: TrustMonitorError, requestId: string): Problem {
     code: error.code,
     ...(error.hint === undefined ? {} : { hint: error.hint }),
     errors: fieldsOf(error),
+    ...(review && { review: { ...review, consequences: [...review.consequences] } }),
     requestId,
   };
 }

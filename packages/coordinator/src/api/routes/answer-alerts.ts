@@ -1,5 +1,10 @@
 /** Applies a verb to the alert in a request's path. The routes of alerts, incidents and warnings all come here. */
-import { readAckInput, TrustMonitorError, type Escalated } from '@trustmonitor/protocol';
+import {
+  readAckInput,
+  TrustMonitorError,
+  type Escalated,
+  type ActReview,
+} from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { withPeers, type Alert, type AlertStore } from '../../notifying/alerts/alert.ts';
 import { keepWithin } from '../../notifying/alerts/rights.ts';
@@ -12,12 +17,15 @@ import { OTHER_CHANNEL } from '../../platform/teams/index.ts';
 import { outOfReach, reachIn } from '../http/access/teams.ts';
 import type { ApiContext } from '../http/context.ts';
 import { stopHolding } from '../../platform/store/held-commit.ts';
+import { NOT_REHEARSED } from '../http/act-review.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
+import { describeAlert } from '../../notifying/alerts/kinds.ts';
 
 /** The options of a route that answers an alert. */
 export const ANSWERING = {
   scope: 'incidents:write',
   teams: 'filtered',
-  config: { outlivesDatabase: true },
+  config: { outlivesDatabase: true, ...NOT_REHEARSED },
 } as const;
 
 /** The options of such a route of incidents or warnings. */
@@ -87,6 +95,16 @@ export class Answers {
       const [after = alerts[0]] = await store.find('id', [alerts[0].id]);
       return show(after, store);
     });
+  }
+
+  reviewUnacknowledging(request: Request): Promise<ActReview> {
+    return this.withAlert(request, false, (_store, [alert]) =>
+      Promise.resolve(
+        describeAct('Unacknowledge', this.#noun, `“${describeAlert(alert).title}”`, [
+          'Its escalation starts again.',
+        ]),
+      ),
+    );
   }
 
   unacknowledge(request: Request, group?: boolean): Promise<void> {

@@ -7,6 +7,7 @@ import type { Guard } from '../http/defence/guard.ts';
 import { lift } from '../../manage/bans/lift.ts';
 import { paginate, BY_UUID } from '../http/pagination.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ id: Uuid7 });
 
@@ -36,6 +37,10 @@ export function banRoutes(app: Router, { database, clock }: ApiContext, guard: G
     scope: 'bans:write',
     summary: 'Lift a ban; other replicas follow within seconds',
     params: Path,
+    review: async ({ params: { id } }) => {
+      const { subject } = found(await selectBan(database, id), `ban ${id}`);
+      return describeAct('Lift', 'ban', `of ${subject}`, ['Its requests are accepted again.']);
+    },
     handler: async ({ params: { id }, actor }) => {
       await lift(database, id, actor);
       await guard.run();

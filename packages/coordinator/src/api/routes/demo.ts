@@ -7,6 +7,8 @@ import { outside } from '../../platform/runtime/outside.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import type { DemoSettings } from '../http/settings.ts';
+import { NOT_REHEARSED } from '../http/act-review.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
 
 const RESPONSE_TIMEOUT_MS = 5_000;
 const COMMON = {
@@ -32,6 +34,11 @@ export function demoRoutes(app: Router, context: ApiContext): void {
     summary: 'End the demo, and keep everything else',
     description: 'The server restarts with its own agent. `GET /v1/demo` gives the outcome.',
     response: { 202: DemoResource },
+    config: NOT_REHEARSED,
+    review: () =>
+      describeAct('End', 'demo', null, [
+        'Its simulated regions are removed, and the server restarts with its own agent. What you have added stays.',
+      ]),
     handler: async ({ actor }, reply) =>
       reply.status(202).send(await requestDemoEnd(actor, context)),
   });

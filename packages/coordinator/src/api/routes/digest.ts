@@ -6,6 +6,7 @@ import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { acceptSpec } from '../http/written.ts';
 import { setRecipients, turnDigestOff } from '../../publishing/digest/recipients.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
 
 export function digestRoutes(app: Router, { database }: ApiContext): void {
   const api = endpoints(app, 'channels');
@@ -32,6 +33,8 @@ export function digestRoutes(app: Router, { database }: ApiContext): void {
   api.delete('/v1/digest', {
     scope: 'channels:write',
     summary: 'Turn the weekly digest off',
+    review: () =>
+      describeAct('Turn off', 'weekly digest', null, ['Its recipients get it no more.']),
     handler: ({ actor }) => turnDigestOff(database, actor),
   });
 }

@@ -36,8 +36,11 @@ import { lockById, shareLock } from '../../platform/store/advisory-locks.ts';
 import { CHANGES_REFERRER } from '../http/gap-review.ts';
 import { DryRunQuery } from '../http/dry-run.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
 
 type WindowOperations = Pick<Operations<unknown, unknown, StoredWindow>, 'guard' | 'get'>;
+
+const MAINTENANCE_ENDS = 'Outages of its monitors then page, and count against uptime.';
 
 export function maintenanceRoutes(app: Router, context: ApiContext): void {
   const { database, clock } = context;
@@ -58,6 +61,10 @@ export function maintenanceRoutes(app: Router, context: ApiContext): void {
       delete: 'This ends its running occurrence, and cancels announced ones.',
     },
     existsCode: 'maintenance.exists',
+    reviewDeletion: () => [
+      'A running occurrence ends now, and announced ones are cancelled.',
+      MAINTENANCE_ENDS,
+    ],
     taken: (id, { method }) =>
       method === 'POST' ? exists(id, '/id', null) : outOfReach('window', id),
   })
@@ -121,6 +128,7 @@ function addActions(app: Router, context: ApiContext, operations: WindowOperatio
     summary: 'End the running occurrence of a window, or cancel a one-off window',
     params: Strict({ id: Slug }),
     response: { 200: MaintenanceResource },
+    review: ({ params: { id } }) => describeAct('End', 'maintenance', id, [MAINTENANCE_ENDS]),
     handler: async ({ params: { id }, actor }, reply) => {
       await changeSigned(context, actor, async (tx, change) => {
         await endWindow(tx, await lockWindow(tx, id), change);

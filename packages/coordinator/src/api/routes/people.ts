@@ -28,6 +28,8 @@ import {
 } from '../../manage/people/manage.ts';
 import { listUsers, requireManaged, showUser } from '../../manage/sign-in/accounts/users.ts';
 import { commitEarly } from '../http/idempotency.ts';
+import { reviewRoles, reviewUserRemoval } from '../../manage/people/review.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
 
 const Named = Type.String({
   minLength: 1,
@@ -112,6 +114,8 @@ function changeRoutes(api: Endpoints, context: ApiContext): void {
     params: Path,
     body: UserRolesInput,
     response: { 200: UserResource },
+    review: (request) =>
+      reviewRoles(context, request.params.id, request.body.roles, adminOf(request)),
     handler: async (request) => {
       const [{ params, body }, by] = [request, adminOf(request)];
       return showUser(await changeRoles(context, params.id, body.roles, by), by.reach);
@@ -123,6 +127,7 @@ function changeRoutes(api: Endpoints, context: ApiContext): void {
     teams: 'filtered',
     summary: 'Remove a person, and end their sessions, links and the tokens that they created',
     params: Path,
+    review: (request) => reviewUserRemoval(context, request.params.id, adminOf(request)),
     handler: (request) => removeUser(context, request.params.id, adminOf(request)),
   });
 }
@@ -130,6 +135,12 @@ function changeRoutes(api: Endpoints, context: ApiContext): void {
 function sessionRoutes(api: Endpoints, { database }: ApiContext): void {
   const managed = (request: Request, user: string) =>
     requireManaged(database, user, { token: callerIn(request), reach: reachFor(request, 'admin') });
+  const requireSession = async (request: Request, id: Uuid7) => {
+    const stored = (await selectSessions(database, id)).find((one) => one.id === id);
+    const session = found(stored, `session ${id}`);
+    if (session.token !== callerIn(request).id) await managed(request, session.token);
+    return session;
+  };
 
   api.get('/v1/sessions', {
     scope: 'token',
@@ -155,13 +166,16 @@ function sessionRoutes(api: Endpoints, { database }: ApiContext): void {
     teams: 'shared',
     summary: 'End a session of the caller or, for an admin, one of another user',
     params: Strict({ id: Uuid7 }),
-    handler: async (request) => {
-      const { id } = request.params;
-      const stored = (await selectSessions(database, id)).find((one) => one.id === id);
-      const session = found(stored, `session ${id}`);
-      if (session.token !== callerIn(request).id) await managed(request, session.token);
-      await endSession(database, session, request.actor);
+    review: async (request) => {
+      const { device, address, hash } = await requireSession(request, request.params.id);
+      return describeAct('End', 'session', `of ${device} at ${address}`, [
+        hash === request.permission?.grant.session
+          ? 'It is this session, so you are signed out.'
+          : 'That device is signed out, and can sign in again.',
+      ]);
     },
+    handler: async (request) =>
+      endSession(database, await requireSession(request, request.params.id), request.actor),
   });
 }
 

@@ -16,6 +16,7 @@ import {
   disconnectFunction,
   switchGlobalping,
 } from '../../fleet/second-opinions/switch.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ agent: Slug });
 
@@ -67,6 +68,10 @@ export function borrowedRoutes(app: Router, context: ApiContext): void {
     operationId: 'disconnectFunction',
     summary: 'Stop asking a function agent',
     params: Path,
+    review: ({ params }) =>
+      describeAct('Disconnect', 'function', params.agent, [
+        'It is not asked for second opinions any more.',
+      ]),
     handler: ({ params, actor }) => disconnectFunction(context, params.agent, actor),
   });
 }

@@ -58,6 +58,7 @@ export function sloRoutes(app: Router, context: ApiContext): void {
         requireUnowned(stored);
     },
     missing: noSlo,
+    reviewDeletion: () => ['Its error budget is not tracked any more, and its alerts end.'],
     existsCode: 'conflict',
   }).addWrites();
 }

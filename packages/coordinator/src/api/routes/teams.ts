@@ -69,6 +69,7 @@ export function teamRoutes(app: Router, context: ApiContext): void {
     storage: TEAMS,
     show: async ({ definition }, _request, db) => (await showTeams(db, [definition]))[0],
     config: CHANGES_TEAMS,
+    reviewDeletion: () => ['Its monitors stay.'],
     notes: { delete: 'It must have no members. Its monitors stay.' },
   })
     .addGet({ teams: ofTeam })

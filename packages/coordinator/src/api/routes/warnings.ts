@@ -33,6 +33,7 @@ import type { Reach } from '../../platform/teams/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { showInbound } from '../../alerting/warnings/inbound.ts';
 import { resolveManually } from '../../alerting/sources/change.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
@@ -110,6 +111,10 @@ export function warningRoutes(app: Router, context: ApiContext): void {
     summary: 'Resolve the alert of a source; it opens again if the sender repeats it',
     params: Path,
     response: { 200: WarningResource },
+    review: () =>
+      describeAct('Resolve', 'alert', null, [
+        'Its notifications end. It opens again if the sender repeats it.',
+      ]),
     handler: async ({ params, actor }) => {
       const acting = { actor, atMs: clock(), apiUrl: settings.publicUrl };
       return showWarning(await resolveManually(database, params.id, acting));
@@ -144,6 +149,7 @@ export function warningAckRoutes(app: Router, context: ApiContext): void {
     ...DEPRECATED_ANSWERING,
     summary: 'Unacknowledge a warning, which starts its escalation again',
     params: Path,
+    review: (request) => answers.reviewUnacknowledging(request),
     handler: (request) => answers.unacknowledge(request),
   });
 

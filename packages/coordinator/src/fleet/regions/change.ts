@@ -159,7 +159,7 @@ export async function awaitCosignatures(
   });
 }
 
-async function requireAllowed(
+export async function requireAllowed(
   db: Queryable,
   region: string,
   change: RegionPlanInput,

@@ -15,6 +15,7 @@ import {
   formatTimestamp,
   type DrainInput,
   type LiveEvent,
+  type ActReview,
 } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';
@@ -33,8 +34,9 @@ import {
   type Drains,
 } from '../drains/drains-table.ts';
 import { insertEvents } from '../../platform/store/events.ts';
-import { lockQuarantine } from '../quarantine/quarantine-table.ts';
+import { lockQuarantine, selectQuarantine } from '../quarantine/quarantine-table.ts';
 import { undecidedWithout, type Undecided } from '../drains/rule.ts';
+import { describeAct } from '../../platform/runtime/describe-act.ts';
 
 export interface DrainDeps {
   readonly database: Database;
@@ -66,9 +68,8 @@ export async function drain(
     const before = drains[kind].get(name);
     if (before?.reason === reason) return before;
     if (before === undefined && !force) {
-      const state = { drains, quarantine, nowMs };
-      if (kind === 'agent') await requireOther(tx, what, state);
-      else await requireQuorums(tx, name, deps, state);
+      const refusal = await findRefusal(tx, what, deps, { drains, quarantine, nowMs });
+      if (refusal !== null) throw refusal;
     }
     const now: Drain = { sinceMs: nowMs, by: actor.name, ...before, reason };
     await upsertDrain(tx, kind, name, now);
@@ -77,6 +78,29 @@ export async function drain(
     if (before === undefined) await publishEvent(tx, what, 'drained', actor, nowMs);
     return now;
   });
+}
+
+/** Null if it is drained already. */
+export async function reviewDrain(
+  what: Drainable,
+  deps: DrainDeps,
+  nowMs: number,
+): Promise<ActReview | null> {
+  const [{ kind, name, region }, { database }] = [what, deps];
+  const drains = await selectDrains(database);
+  if (drains[kind].has(name)) return null;
+  const state = { drains, quarantine: await selectQuarantine(database), nowMs };
+  const refusal = await findRefusal(database, what, deps, state);
+  const review = describeAct('Drain', kind, name, [
+    'It runs no checks until you undrain it, and is not reported as lost.',
+    refusal === null && kind === 'region' && 'Every monitor keeps enough regions for its quorum.',
+    refusal !== null && `${refusal.message.charAt(0).toUpperCase()}${refusal.message.slice(1)}.`,
+    refusal !== null &&
+      (kind === 'region'
+        ? 'Their outages go unnoticed meanwhile.'
+        : `Checks wait for the vote of ${region} in vain, unless you drain the region instead.`),
+  ]);
+  return refusal === null ? review : { ...review, action: 'Drain anyway' };
 }
 
 /** Idempotent. */
@@ -116,12 +140,17 @@ interface FleetState {
   readonly nowMs: number;
 }
 
-async function requireQuorums(
+const findRefusal = (db: Queryable, what: Drainable, deps: DrainDeps, state: FleetState) =>
+  what.kind === 'agent'
+    ? refuseLastAgent(db, what, state)
+    : refuseLostQuorums(db, what.name, deps, state);
+
+async function refuseLostQuorums(
   tx: Queryable,
   region: string,
   { keyRings }: DrainDeps,
   { drains, quarantine, nowMs }: FleetState,
-): Promise<void> {
+): Promise<TrustMonitorError | null> {
   const lost = await findLostRegions(tx, keyRings, NO_VOTE_AFTER_MS, nowMs);
   const quarantined = quarantinedIn(quarantine).map((record) => record.region);
   const silent = new Set([...drains.region.keys(), ...quarantined, ...lost]);
@@ -131,11 +160,11 @@ async function requireQuorums(
     keyRings.members,
     silent,
   );
-  if (undecided.length === 0) return;
+  if (undecided.length === 0) return null;
   const count = undecided.reduce((sum, { monitors }) => sum + monitors, 0);
   const what = count === 1 ? '1 monitor' : `${count} monitors`;
   const shown = undecided.slice(0, SHOWN).map(wordsOf).join('; ');
-  throw new TrustMonitorError(
+  return new TrustMonitorError(
     'drain.too_few',
     `without ${region} ${what} could not be judged: ${shown}`,
     {
@@ -149,16 +178,16 @@ function wordsOf({ example, required, left }: Undecided): string {
 }
 
 /** A voting region must keep at least one agent. */
-async function requireOther(
+async function refuseLastAgent(
   tx: Queryable,
   { name, region }: Drainable,
   { drains, nowMs }: FleetState,
-): Promise<void> {
-  if (drains.region.has(region)) return;
+): Promise<TrustMonitorError | null> {
+  if (drains.region.has(region)) return null;
   const alive = await selectAliveAgents(tx, new Date(nowMs - NO_VOTE_AFTER_MS));
   const here = alive.filter((one) => one.region === region);
-  if (here.every(({ agent }) => agent !== name) || here.length > 1) return;
-  throw new TrustMonitorError(
+  if (here.every(({ agent }) => agent !== name) || here.length > 1) return null;
+  return new TrustMonitorError(
     'drain.too_few',
     `no other agent of ${region} is alive to take the jobs of ${name}`,
     {

@@ -4,6 +4,7 @@ import {
   TrustMonitorError,
   type InvitationInput,
   type RoleGrant,
+  covers,
 } from '@trustmonitor/protocol';
 import { hashToken, newSecret } from '../../platform/runtime/token.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
@@ -16,7 +17,7 @@ import { revoke, revokeMadeBy } from '../sign-in/tokens.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { reachOf, selectTeams } from '../../platform/teams/index.ts';
+import { Reach, selectTeams } from '../../platform/teams/index.ts';
 import {
   findAccount,
   insertAccount,
@@ -31,7 +32,6 @@ import {
   type Asker,
   type User,
 } from '../sign-in/accounts/users.ts';
-import { selectPeople } from '../../recipients/on-call/people-table.ts';
 import { endOverridesOf } from '../../recipients/on-call/rotations-table.ts';
 import { selectAlertsBy } from '../../notifying/alerts/lives-table.ts';
 import { keepWithin } from '../../notifying/alerts/rights.ts';
@@ -90,9 +90,8 @@ export function changeRoles(
     await replaceRoles(tx, account.token, roles);
     // An admin of a team may hold an invitation or a reset link, which must not open the new roles.
     await deleteLinks(tx, account.id);
-    const kept = roles.flatMap(({ role, team }) => (team === undefined ? ROLE_SCOPES[role] : []));
-    await revokeMadeBy(tx, account.id, kept, actor);
-    await endLostAcks(tx, account, actor);
+    await revokeMadeBy(tx, account.id, listKeptScopes(roles), actor);
+    await endLostAcks(tx, account, roles, actor);
     const detail = { before: account.roles, after: roles };
     const subject = account.actorName;
     await insertAudit(tx, { actor, action: 'user.roles_changed', subject, detail });
@@ -115,21 +114,32 @@ export async function removeUser({ database }: AccountDeps, named: string, by: A
     await replaceRoles(tx, user.token, []);
     await markAccountRemoved(tx, user.id);
     if (user.email !== null) await endOverridesOf(tx, user.email);
-    await endLostAcks(tx, user, actor);
+    await endLostAcks(tx, user, [], actor);
     await insertAudit(tx, { actor, action: 'user.removed', subject: user.actorName });
   });
 }
 
 /** An alert must not wait for somebody who can no longer act on it, so its escalation starts again. */
-async function endLostAcks(tx: Queryable, { id, actorName }: User, actor: Actor): Promise<void> {
-  const person = (await selectPeople(tx)).find((one) => one.id === id);
-  const reach = person === undefined ? null : reachOf(person.token, 'incidents:write');
-  const store = alertsInTransaction(tx);
-  const all = await selectAlertsBy(tx, 'acknowledger', [actorName]);
-  const kept = new Set(reach === null ? [] : await keepWithin(store, all, reach));
-  const lost = all.filter((alert) => !kept.has(alert));
-  await unacknowledge(store, lost, { actor, atMs: Date.now(), of: actorName });
+async function endLostAcks(tx: Queryable, user: User, roles: readonly RoleGrant[], actor: Actor) {
+  const by = { actor, atMs: Date.now(), of: user.actorName };
+  await unacknowledge(alertsInTransaction(tx), await listLostAcks(tx, user, roles), by);
 }
+
+/** The alerts that a person has acknowledged, and could not answer with these roles. */
+export async function listLostAcks(db: Queryable, user: User, roles: readonly RoleGrant[]) {
+  const answering = roles.filter(({ role }) => covers(ROLE_SCOPES[role], 'incidents:write'));
+  if (answering.some(({ team }) => team === undefined)) return [];
+  const all = await selectAlertsBy(db, 'acknowledger', [user.actorName]);
+  const teams = (await selectTeams(db)).filter(({ id }) =>
+    answering.some(({ team }) => team === id),
+  );
+  const kept = new Set(await keepWithin(alertsInTransaction(db), all, new Reach(teams)));
+  return all.filter((alert) => !kept.has(alert));
+}
+
+/** What these roles allow for everything. */
+export const listKeptScopes = (roles: readonly RoleGrant[]): string[] =>
+  roles.flatMap(({ role, team }) => (team === undefined ? ROLE_SCOPES[role] : []));
 
 async function lockManaged(tx: Queryable, named: string, by: Admin): Promise<User> {
   const { id } = await requireManaged(tx, named, by);

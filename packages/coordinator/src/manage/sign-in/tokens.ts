@@ -78,10 +78,15 @@ export async function revokeMadeBy(
   kept: readonly string[],
   actor: Actor,
 ): Promise<void> {
-  for (const stored of await selectTokensMadeBy(tx, account)) {
-    const isKept = stored.scopes.every((scope) => covers(kept, scope as Scope));
-    if (!isKept) await revokeStored(tx, stored, actor);
-  }
+  for (const stored of await listTokensBeyond(tx, account, kept))
+    await revokeStored(tx, stored, actor);
+}
+
+/** The tokens that a person created, and that can do more than the scopes `kept`. */
+export async function listTokensBeyond(db: Queryable, account: Uuid7, kept: readonly string[]) {
+  return (await selectTokensMadeBy(db, account)).filter(
+    ({ scopes }) => !scopes.every((scope) => covers(kept, scope as Scope)),
+  );
 }
 
 async function revokeStored(tx: Queryable, stored: ListedToken, actor: Actor): Promise<void> {

@@ -8,7 +8,6 @@ import type {
   UserLink,
   UserResource,
 } from '@trustmonitor/protocol';
-import { createHmac } from 'node:crypto';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { quick, type List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -21,6 +20,7 @@ import {
   mailedLink,
   secretOf,
   type Options,
+  codeOf,
 } from '../../support/people.ts';
 import { startSmtp } from '../../support/smtp.ts';
 
@@ -42,17 +42,6 @@ async function withPassword(email: string): Promise<Browser> {
 
 const byPassword = (email: string, more: object = {}) =>
   new Browser(api).post('/v1/session/password', { email, password: PASSWORD, ...more });
-
-/** RFC 6238, independent of the server's library. */
-function codeOf(secret: string, step: number): string {
-  const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
-  const bits = secret.replace(/./g, (one) => digits.indexOf(one).toString(2).padStart(5, '0'));
-  const key = Buffer.from(BigInt(`0b${bits}`).toString(16).padStart(40, '0'), 'hex');
-  const counter = Buffer.alloc(8);
-  counter.writeBigUInt64BE(BigInt(step));
-  const mac = createHmac('sha1', key).update(counter).digest();
-  return String((mac.readUInt32BE(mac[19]! & 15) & 0x7fffffff) % 1e6).padStart(6, '0');
-}
 
 describe('an invitation', () => {
   test('is what the first session is asked for; it works once, and only its hash is stored', async () => {

@@ -2,15 +2,15 @@
 import { route } from '@trustmonitor/client';
 import { BorrowedPlacesResource, FunctionResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi, withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
 import { createCommand } from './create.ts';
+import { connectToChange } from '../../../platform/ask-first.ts';
 
 export function functionCommand(context: Context): Command {
   const { terminal, settings } = context;
   const apiOf = (command: Command) =>
-    connectApi(command.optsWithGlobals<ApiDataOptions>(), settings);
+    connectToChange(command.optsWithGlobals<ApiDataOptions>(), { settings, terminal });
   const connect = withApi(new Command('connect'))
     .description('start asking a deployed function')
     .argument('<name>', 'its name')

@@ -1,5 +1,10 @@
 /** What the routes of a resource do: one transaction each, with the request's preconditions checked under its locks. */
-import { TrustMonitorError, inputParserOf, type Parser } from '@trustmonitor/protocol';
+import {
+  TrustMonitorError,
+  inputParserOf,
+  type Parser,
+  type ActReview,
+} from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { changeSigned } from '../../../alerting/incidents/signed-change.ts';
 import {
@@ -20,6 +25,7 @@ import { etagOfState, requireCondition, requireUnchanged } from '../precondition
 import { patchInput } from '../written.ts';
 import { describeSingleRun } from './run.ts';
 import type { Served, Writer } from './served.ts';
+import { describeAct, warnOfNextApply } from '../../../platform/runtime/describe-act.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -115,6 +121,15 @@ export class Operations<Input, Item, Stored extends AnyStored> {
       removeOne(tx, served.storage, { id, run: this.#runOf(request), by, check, isRecipient }),
     );
     if (!isDryRun(request)) await served.onChanged?.(id, null);
+  }
+
+  async reviewDeletion(request: FastifyRequest): Promise<ActReview> {
+    const [served, stored] = [this.#served, this.#require(request, await this.select(request))];
+    const { title, name = title } = stored.definition as { name?: string; title?: string };
+    return describeAct('Delete', served.kind.singular, name ?? this.#idIn(request), [
+      ...((await served.reviewDeletion?.(stored, request)) ?? []),
+      warnOfNextApply([stored]),
+    ]);
   }
 
   /** A dry run is shown from its transaction, and has no ETag because that version will never exist. */

@@ -128,6 +128,7 @@ export class ResourceRoutes<Input, Item, Stored extends AnyStored> {
       summary: `Delete ${one}`,
       querystring: Type.Object({ ...deleteQuery, ...DryRunQuery }),
       headers: PreconditionHeaders,
+      review: (request) => operations.reviewDeletion(request),
       handler: (request) => operations.delete(request),
     });
     return this;

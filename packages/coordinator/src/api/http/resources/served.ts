@@ -4,6 +4,7 @@ import type { FastifyContextConfig, FastifyRequest } from 'fastify';
 import type { TObject, TProperties, TSchema } from 'typebox';
 import type { SignedChange } from '../../../alerting/incidents/signed-change.ts';
 import type { AnyStored, Applying, Storage } from '../../../platform/resources/index.ts';
+import type { Consequences } from '../../../platform/runtime/describe-act.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { TeamGuard } from '../access/teams.ts';
 
@@ -41,6 +42,8 @@ export interface Served<Input, Item, Stored extends AnyStored> {
   readonly deleteQuery?: TProperties;
   readonly createQuery?: TProperties;
 
+  /** What its deletion takes away, besides what `gap-review.ts` finds. */
+  reviewDeletion?(stored: Stored, request: FastifyRequest): Promise<Consequences> | Consequences;
   /** For POST: the body with its id, if that depends on what is stored. */
   identify?(input: Input, request: FastifyRequest): Promise<Input>;
   /** For POST: adds what `createQuery` asks for. */

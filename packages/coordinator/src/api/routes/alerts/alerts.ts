@@ -97,6 +97,7 @@ export function alertAnswerRoutes(app: Router, context: ApiContext): void {
     summary: 'Unacknowledge an alert, which starts its escalation again',
     params: Path,
     querystring: GroupQuery,
+    review: (request) => answers.reviewUnacknowledging(request),
     handler: (request) => answers.unacknowledge(request, request.query.group ?? true),
   });
 

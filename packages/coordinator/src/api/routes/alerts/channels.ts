@@ -20,6 +20,8 @@ import { isApproved, requireDeletable } from '../../../recipients/channels/chang
 import { ResourceRoutes } from '../../http/resources/routes.ts';
 import { showAddresses } from '../../../recipients/channels/address-secrets.ts';
 import { CHANNELS } from '../../../recipients/channels/resource.ts';
+import { describeChannelDeletion } from '../../../manage/references/channel-losses.ts';
+import { reachOf } from '../../../platform/teams/index.ts';
 
 const Path = Strict({ id: Slug });
 
@@ -36,6 +38,8 @@ export function channelRoutes(app: Router, context: ApiContext): void {
     show: ({ definition }) => showAddresses(definition),
     etagOf: ({ definition, sealedSecrets }) => etagOfState({ definition, sealedSecrets }),
     existsCode: 'channel.exists',
+    reviewDeletion: ({ definition }, { token }) =>
+      describeChannelDeletion(database, definition, token && reachOf(token, 'pages:read')),
   })
     .addList({
       teams: 'filtered',

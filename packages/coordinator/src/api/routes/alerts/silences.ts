@@ -24,6 +24,7 @@ import { createSilence, stopSilence, requireSilence } from '../../../notifying/r
 import { ofClaimed, reachIn } from '../../http/access/teams.ts';
 import { showTeams } from '../../../platform/teams/index.ts';
 import { listSilenceable } from '../../../alerting/sources/silenceable.ts';
+import { reviewSilenceEnd } from '../../../notifying/preview/review-silence-end.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
@@ -96,6 +97,7 @@ export function silenceRoutes(app: Router, { database, clock }: ApiContext): voi
     teams: ofSilence,
     summary: 'End a silence; alerts that are still open are sent then',
     params: Path,
+    review: (request) => reviewSilenceEnd(database, request.params.id, reachIn(request), clock()),
     handler: ({ params: { id }, actor }) => stopSilence(database, id, actor),
   });
 }

@@ -26,6 +26,7 @@ import { idIn, outOfReach, reachIn, type TeamGuard } from '../../http/access/tea
 import { documentParts, ReportChoice, reportingParts, selectionToSign } from './reports.ts';
 import { sendBundle, sendPdf } from './send-evidence.ts';
 import { keepShareable } from '../../../publishing/documents/report/readers.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const id = Type.String({ pattern: '^[A-Za-z0-9_-]{1,64}$' });
 
@@ -75,6 +76,10 @@ export function reportLinkRoutes(app: Router, context: ApiContext): void {
     teams: ofLink,
     summary: 'Disable a link to reports; the signed reports are kept',
     params: Strict({ id }),
+    review: () =>
+      describeAct('Disable', 'link', null, [
+        'People who have it cannot open its reports any more. The signed reports are kept.',
+      ]),
     handler: ({ params, actor }) => withdrawReports(database, params.id, actor),
   });
 

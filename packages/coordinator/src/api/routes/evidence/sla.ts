@@ -33,6 +33,8 @@ import { showTeams } from '../../../platform/teams/index.ts';
 
 const DELIVERIES_SHOWN = 100;
 
+const SLA_ENDS = ['It gets no more monthly reports. Signed reports are kept.'];
+
 export function slaRoutes(app: Router, context: ApiContext): void {
   new ResourceRoutes(endpoints(app, 'reports'), context, {
     kind: SLA_KIND,
@@ -52,6 +54,7 @@ export function slaRoutes(app: Router, context: ApiContext): void {
       delete: 'Signed reports are kept.',
     },
     missing: noSla,
+    reviewDeletion: () => SLA_ENDS,
   })
     .addGet({ config: { absentStatus: 404 } })
     .addWrites();
@@ -61,6 +64,7 @@ export function slaRoutes(app: Router, context: ApiContext): void {
     storage: NAMED_SLAS,
     show: (stored, _request, db) => showNamedSla(db, stored),
     config: CHANGES_REFERRER,
+    reviewDeletion: () => SLA_ENDS,
     notes: {
       write: 'Its monitors get one signed report each month. `email` needs `channels:write`.',
       delete: 'Signed reports are kept.',

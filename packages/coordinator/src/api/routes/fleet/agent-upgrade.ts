@@ -6,6 +6,7 @@ import { cancelUpgrade, startUpgrade } from '../../../manage/agent-upgrades/verb
 import { COORDINATOR_VERSION } from '../../../platform/runtime/version.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 export function agentUpgradeRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'agents');
@@ -30,6 +31,10 @@ export function agentUpgradeRoutes(app: Router, context: ApiContext): void {
     scope: 'agents:write',
     summary: 'Cancel the upgrade of the agents',
     description: 'The server then starts none to this version by itself.',
+    review: () =>
+      describeAct('Cancel', 'upgrade', `to ${COORDINATOR_VERSION}`, [
+        'The remaining agents keep their version until you start another upgrade.',
+      ]),
     handler: ({ actor }) => cancelUpgrade(actor, context),
   });
 }

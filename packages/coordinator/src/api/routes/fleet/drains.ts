@@ -7,11 +7,12 @@ import {
   formatTimestamp,
   isPush,
 } from '@trustmonitor/protocol';
-import { drain, undrain, type Drainable } from '../../../fleet/regions/drain.ts';
+import { drain, undrain, type Drainable, reviewDrain } from '../../../fleet/regions/drain.ts';
 import type { Drain } from '../../../fleet/drains/drains-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { notFound, found } from '../../../platform/runtime/input-errors.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const KINDS = [
   {
@@ -48,6 +49,7 @@ export function drainRoutes(app: Router, context: ApiContext): void {
       params: Path,
       body: DrainInput,
       response: { 200: DrainResource },
+      review: ({ params }) => reviewDrain(find(params[kind] ?? '', context), context, clock()),
       handler: async ({ params, body, actor }) => {
         const target = find(params[kind] ?? '', context);
         const drained = await drain(target, body, actor, context, clock());
@@ -61,6 +63,8 @@ export function drainRoutes(app: Router, context: ApiContext): void {
       scope: 'agents:write',
       summary: `Undrain ${noun}`,
       params: Path,
+      review: ({ params }) =>
+        describeAct('Undrain', kind, params[kind] ?? '', ['It runs checks again.']),
       handler: async ({ params, actor }) => {
         await undrain(find(params[kind] ?? '', context), actor, context, clock());
         await drains.look();

@@ -29,6 +29,8 @@ import { KEYS_BODY, ORDINARY_BODY } from '../../http/body/rules.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { actorOf } from '../../http/caller.ts';
+import { NOT_REHEARSED } from '../../http/act-review.ts';
+import { reviewAgentRevocation } from '../../../fleet/enrolment/review-revocation.ts';
 
 const Path = Strict({ agent: Slug });
 /** The clock skew allowed in a renewal request. */
@@ -63,6 +65,8 @@ export function enrolmentRoutes(app: Router, context: ApiContext): void {
     scope: 'agents:write',
     summary: 'Delete an agent; its results are rejected from now on',
     params: Path,
+    config: NOT_REHEARSED,
+    review: ({ params }) => reviewAgentRevocation(params.agent, context),
     handler: ({ params, actor }) => revoke(params.agent, actor),
   });
 
@@ -71,6 +75,8 @@ export function enrolmentRoutes(app: Router, context: ApiContext): void {
     summary: 'Delete an agent, and show the version of the key ring that revokes it',
     params: Path,
     response: { 200: KeyRingResource },
+    config: NOT_REHEARSED,
+    review: ({ params }) => reviewAgentRevocation(params.agent, context),
     handler: async ({ params, actor }) => ({ version: await revoke(params.agent, actor) }),
   });
 

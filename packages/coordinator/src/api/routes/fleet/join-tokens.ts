@@ -16,6 +16,8 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints, type Endpoints } from '../../http/endpoints.ts';
 import { ListQuery, pageOfList } from '../../http/pagination.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
+import { NOT_REHEARSED } from '../../http/act-review.ts';
+import { reviewTokenRevocation } from '../../../fleet/enrolment/review-revocation.ts';
 
 const Path = Strict({ id: JoinTokenId });
 
@@ -101,6 +103,8 @@ export function joinTokenRoutes(app: Router, context: ApiContext): void {
     operationId: 'revokeJoinToken',
     summary: 'Revoke a join token, and the ephemeral agents that joined with it',
     params: Path,
+    config: NOT_REHEARSED,
+    review: ({ params }) => reviewTokenRevocation(params.id, context),
     handler: ({ params, actor }) => enrolment.revokeToken(params.id, actor),
   });
 }

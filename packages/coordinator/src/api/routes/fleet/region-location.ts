@@ -4,6 +4,7 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { locateRegion, forgetLocation } from '../../../fleet/regions/locate.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ region: Slug });
 
@@ -36,6 +37,10 @@ export function regionLocationRoutes(
     scope: 'agents:write',
     summary: 'Reset the location of a region to the one that its name implies',
     params: Path,
+    review: ({ params: { region } }) =>
+      describeAct('Reset', 'location', `of ${region}`, [
+        'Maps show the place that its name implies, if any.',
+      ]),
     handler: async ({ params: { region }, actor }) => {
       requireRegion(region);
       await forgetLocation(database, region, actor);

@@ -19,6 +19,7 @@ import {
   changeRegion,
   removeRegion,
   revokeRegion,
+  requireAllowed,
 } from '../../../fleet/regions/change.ts';
 import { planRegion } from '../../../fleet/regions/plan.ts';
 import { found, invalidInput } from '../../../platform/runtime/input-errors.ts';
@@ -28,12 +29,17 @@ import { endpoints } from '../../http/endpoints.ts';
 import { ListQuery, pageOfList } from '../../http/pagination.ts';
 import { etagOfState, PreconditionHeaders, requireUnchanged } from '../../http/preconditions.ts';
 import { listRegions } from './show.ts';
+import { NOT_REHEARSED } from '../../http/act-review.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ region: Slug });
 const SIGNED = 'Signed by the root, so its key must be on the server.';
 const WRITE = {
   scope: 'keys:write',
-  config: { dryRunHint: 'POST /v1/regions/{region}/plan says what the change would do.' },
+  config: {
+    dryRunHint: 'POST /v1/regions/{region}/plan says what the change would do.',
+    ...NOT_REHEARSED,
+  },
 } as const;
 const GUARDED_WRITE = { ...WRITE, params: Path, headers: PreconditionHeaders } as const;
 
@@ -71,6 +77,11 @@ function readId({ id, region }: RegionInput, inPath?: string): string {
   if (name === undefined) throw invalidInput('/id', 'id is missing', 'Write "id": "eu-west".');
   if (other === undefined) return name;
   throw invalidInput('/id', `the request names both ${name} and ${other}`, 'Name one region.');
+}
+
+async function reviewRemoval(region: string, context: ApiContext) {
+  const { summary } = await requireAllowed(context.database, region, { action: 'remove' }, context);
+  return describeAct('Remove', 'region', region, summary);
 }
 
 export function regionRoutes(app: Router, context: ApiContext): void {
@@ -159,6 +170,7 @@ function writeRoutes(app: Router, context: ApiContext): void {
     ...GUARDED_WRITE,
     summary: 'Delete a region, and revoke its agents',
     description: `${SIGNED} If that key has a passphrase, use \`removeRegion\`.`,
+    review: ({ params }) => reviewRemoval(params.region, context),
     handler: async (request) => {
       await readGuarded(context, request, request.params.region);
       await removeRegion(request.params.region, {}, request.actor, context);
@@ -188,6 +200,7 @@ function stepRoutes(app: Router, context: ApiContext): void {
     params: Path,
     body: RegionRemovalInput,
     response: { 200: KeyRingResource },
+    review: ({ params }) => reviewRemoval(params.region, context),
     handler: ({ params, body, actor }) =>
       removeRegion(params.region, body, actor, context).then(newest),
   });
@@ -199,6 +212,8 @@ function stepRoutes(app: Router, context: ApiContext): void {
     description: 'The step of a removal that needs no root key.',
     params: Path,
     response: { 200: KeyRingResource },
+    config: NOT_REHEARSED,
+    review: ({ params }) => reviewRemoval(params.region, context),
     handler: ({ params, actor }) => revokeRegion(params.region, actor, context).then(newest),
   });
 }

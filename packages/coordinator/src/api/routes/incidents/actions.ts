@@ -28,6 +28,7 @@ import { found } from '../../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { correctOutage } from '../../../alerting/incidents/correct-outage.ts';
 import { afterCommit } from '../../../platform/store/held-commit.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ id: Uuid7 });
 /** Not strict, because earlier releases ignored every parameter here. */
@@ -74,6 +75,7 @@ export function incidentAckRoutes(app: Router, context: ApiContext): void {
     summary: 'Unacknowledge an incident, which starts its escalation again',
     params: Path,
     querystring: GroupQuery,
+    review: (request) => answers.reviewUnacknowledging(request),
     handler: (request) =>
       answers
         .unacknowledge(request, request.query.group)
@@ -126,6 +128,11 @@ export function incidentActionRoutes(app: Router, context: ApiContext): void {
     params: Path,
     body: IncidentResolveInput,
     response: { 200: IncidentResource },
+    review: () =>
+      describeAct('Resolve', 'incident', null, [
+        'Its notifications end, and your reason becomes part of its signed record.',
+        'If the monitor still fails, another incident opens.',
+      ]),
     handler: async (request) => {
       const { id } = request.params;
       const closed = await resolveByHand(context, id, request.body.reason, request.actor);

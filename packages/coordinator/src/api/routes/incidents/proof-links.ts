@@ -18,6 +18,7 @@ import { found } from '../../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, sendStandalonePage } from '../../http/browser.ts';
 import { ofIncident } from './limits.ts';
 import { findOpenLink, requireShareable } from '../../../publishing/reports/other-clients.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ id: Uuid7 });
 
@@ -42,6 +43,10 @@ export function proofLinkRoutes(app: Router, context: ApiContext): void {
     teams: ofIncident,
     summary: 'Stop sharing the evidence of an incident, and disable its link',
     params: Path,
+    review: () =>
+      describeAct('Disable', 'link', null, [
+        'People who have it cannot open the evidence any more. Files that they have downloaded stay valid.',
+      ]),
     handler: ({ params: { id }, actor }) => withdrawProof(database, id, actor),
   });
 

@@ -11,6 +11,7 @@ import { reachIn } from '../../http/access/teams.ts';
 import { showTo } from '../../http/gap-review.ts';
 import { describeSingleRun } from '../../http/resources/run.ts';
 import type { Changes } from '../../../manage/references/review.ts';
+import { reviewBulkDeletion } from '../../../manage/monitors/review-deletion.ts';
 
 type Caller = Pick<FastifyRequest, 'token' | 'permission' | 'actor' | 'headers'>;
 
@@ -29,6 +30,12 @@ export function bulkRoutes(app: Router, context: ApiContext): void {
       'Atomic. Needs `monitors:write`, or `incidents:write` to silence; a dry run needs neither.',
     body: BulkInput,
     response: { 200: BulkResult },
+    review: async (request) => {
+      const { body } = request;
+      if (body.action !== 'delete' || body.dryRun === true) return null;
+      const ids = await selectedIds(context.database, body, reachIn(request));
+      return ids.length === 0 ? null : reviewBulkDeletion(context.database, ids);
+    },
     handler: async (request) => {
       const { body } = request;
       requireMeant(body);

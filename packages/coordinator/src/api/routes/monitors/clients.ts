@@ -26,6 +26,7 @@ import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { describeSingleRun } from '../../http/resources/run.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 type Row = StoredClient & { readonly removedAtMs?: number };
 
@@ -38,6 +39,10 @@ const showClient = async (
   removedAt: removedAtMs === undefined ? null : formatTimestamp(removedAtMs),
   ...(await selectBelongings(db, definition.id)),
 });
+
+function requireReading(request: Parameters<typeof requireScope>[0]): void {
+  for (const scope of ['pages:read', 'channels:read'] as const) requireScope(request, scope);
+}
 
 export function clientRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
@@ -73,6 +78,7 @@ export function clientRoutes(app: Router, context: ApiContext): void {
     kind: CLIENT_KIND,
     storage: CLIENTS,
     show: (stored, _request, db) => showClient(db, stored),
+    reviewDeletion: () => ['Its signed reports are kept.'],
     notes: {
       write: 'A new selector takes the monitors that match it and have no client.',
       delete:
@@ -83,6 +89,10 @@ export function clientRoutes(app: Router, context: ApiContext): void {
     .addGet()
     .addWrites();
 
+  removalRoute(app, context);
+}
+
+function removalRoute(app: Router, context: ApiContext): void {
   endpoints(app, 'monitors').post('/v1/client-removals', {
     config: {
       // What ends with the client is in the response, so only what others lose is reviewed.
@@ -97,9 +107,20 @@ export function clientRoutes(app: Router, context: ApiContext): void {
       'Atomic. Also needs the scope of each part that it deletes. A dry run needs `pages:read` and `channels:read`.',
     body: ClientRemovalInput,
     response: { 200: ClientRemoval },
+    review: async (request) => {
+      const { body } = request;
+      if (body.dryRun === true) return null;
+      requireReading(request);
+      const { removed, kept } = await previewRemoval(context.database, body, context.clock());
+      return describeAct('Remove', 'client', body.client ?? body.group ?? null, [
+        ...removed.map(({ summary }) => `Removed: ${summary}.`),
+        ...kept.map(({ summary }) => `Kept: ${summary}.`),
+        'This cannot be undone.',
+      ]);
+    },
     handler: async (request) => {
       const { body, actor } = request;
-      for (const scope of ['pages:read', 'channels:read'] as const) requireScope(request, scope);
+      requireReading(request);
       if (body.dryRun === true) return previewRemoval(context.database, body, context.clock());
       const removal = await removeClient(context, body, describeSingleRun(request, context), {
         actor,

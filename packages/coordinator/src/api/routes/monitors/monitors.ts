@@ -48,6 +48,7 @@ import { ResourceRoutes } from '../../http/resources/routes.ts';
 import { MONITORS } from '../../../manage/monitors/resource.ts';
 import { withNamesakeIds } from '../../../manage/monitors/namesake-ids.ts';
 import { isAdminIn } from '../../http/access/auth.ts';
+import { describeDeletion } from '../../../manage/monitors/review-deletion.ts';
 
 const ListQuery = Strict({
   ...PageQuery.properties,
@@ -104,6 +105,7 @@ export function monitorRoutes(app: Router, context: ApiContext): void {
     },
     completeNew: (item, request) => copySecrets(item, request, context),
     existsCode: 'monitor.exists',
+    reviewDeletion: ({ definition }) => describeDeletion(context.database, [definition.id]),
     onChanged: (id) => loop.monitorsChanged([id]),
   })
     .addGet()

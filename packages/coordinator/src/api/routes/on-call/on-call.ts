@@ -17,7 +17,7 @@ import { selectSealedChannels } from '../../../platform/store/channels.ts';
 import { idIn, outOfReach, reachIn, type TeamGuard } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { usersOfRotation } from '../../../recipients/on-call/rotations.ts';
+import { usersOfRotation, requireRotation } from '../../../recipients/on-call/rotations.ts';
 import { findPerson, loadPeople, whyUnreachable } from '../../../recipients/on-call/people.ts';
 import {
   selectRotations,
@@ -32,6 +32,8 @@ import {
   shiftsOf,
 } from '../../../recipients/on-call/schedule.ts';
 import { CHANGES_SETTINGS } from '../../http/gap-review.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
 
 /** They swap only among its members, and learn nothing of who else has an account. */
 const ofOwnRotation: TeamGuard = async (request, _reach, db) => {
@@ -97,6 +99,16 @@ export function onCallRoutes(app: Router, context: ApiContext): void {
     teams: ofOwnRotation,
     summary: 'Remove an override',
     params: Strict({ id: Slug, override: Uuid7 }),
+    review: async ({ params }) => {
+      const { overrides } = await requireRotation(context.database, params.id);
+      const { person } = found(
+        overrides.find(({ id }) => id === params.override),
+        `override ${params.override}`,
+      );
+      return describeAct('Remove', 'override', `of ${person}`, [
+        'The regular shifts apply again for that time.',
+      ]);
+    },
     handler: ({ params, actor }) => removeOverride(context, params.id, params.override, actor),
   });
 }

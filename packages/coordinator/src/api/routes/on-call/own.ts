@@ -36,6 +36,7 @@ import {
 import type { Person } from '../../../recipients/on-call/people.ts';
 import { CHANGES_SETTINGS } from '../../http/gap-review.ts';
 import { findOwnPaging } from '../../../notifying/coverage/own-paging.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ id: Slug });
 const AddQuery = Strict({
@@ -102,6 +103,10 @@ export function ownOnCallRoutes(app: Router, context: ApiContext): void {
     ...ANYBODY,
     summary: 'Replace the address of your calendar',
     response,
+    review: () =>
+      describeAct('Replace', 'address', 'of your calendar', [
+        'Calendars that subscribe to the old one get no more updates.',
+      ]),
     handler: async (request) => show(context, await renewOwnCalendar(selfIn(context, request))),
   });
 
@@ -148,6 +153,8 @@ function chatUserRoutes(app: Router, context: ApiContext): void {
     ...ANYBODY,
     summary: 'Unlink a chat user from your account',
     params: Strict({ id: Uuid7 }),
+    review: () =>
+      describeAct('Unlink', 'chat user', null, ['Its answers to alerts no longer count as yours.']),
     handler: async (request) => {
       await unlinkChatUser(selfIn(context, request), request.params.id);
     },
@@ -182,6 +189,10 @@ function ownChannelRoutes(app: Router, context: ApiContext): void {
     ...ANYBODY,
     summary: 'Remove a personal channel, and end the links that it carried',
     params: Path,
+    review: () =>
+      describeAct('Remove', 'channel', null, [
+        'You are not notified there any more, and the links in its messages stop working.',
+      ]),
     handler: (request) => removeOwnChannel(selfIn(context, request), request.params.id),
   });
 

@@ -41,6 +41,7 @@ export function rotationRoutes(app: Router, context: ApiContext): void {
     storage: ROTATIONS,
     show: ({ definition }, { token }) => shown(definition, token),
     answer: Rotation,
+    reviewDeletion: () => ['Its shifts and overrides are deleted too.'],
     notes: {
       write: 'Its calendar is read at once.',
       delete: 'Nothing may name it as a recipient.',
@@ -75,6 +76,7 @@ export function filedChannelRoutes(app: Router, context: ApiContext): void {
     kind: PERSONAL_CHANNEL_KIND,
     storage: PERSONAL_CHANNELS,
     show: showFiled,
+    reviewDeletion: () => ['Its owner is not notified there any more.'],
     etagOf: ({ definition, hidden = {} }) => etagOfState([definition, hidden]),
   })
     .addList({ select: amongAll(() => selectFiled(context.database)), show: showFiled })

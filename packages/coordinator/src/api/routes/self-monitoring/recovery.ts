@@ -21,6 +21,7 @@ import {
 import { afterCommit } from '../../../platform/store/held-commit.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 export function recoveryRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'health');
@@ -71,6 +72,10 @@ export function recoveryRoutes(app: Router, context: ApiContext): void {
   api.delete('/v1/recovery/dead-man-switch', {
     ...write,
     summary: 'Remove the dead man’s switch',
+    review: () =>
+      describeAct('Remove', 'dead man’s switch', null, [
+        'Its service gets no more pings: turn off its check there, or it raises an alarm. It then cannot notify you if this server stops.',
+      ]),
     handler: async ({ actor }) => {
       await removeSwitch(actor, context);
       await reload();

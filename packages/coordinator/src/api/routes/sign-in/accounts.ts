@@ -38,6 +38,8 @@ import { requestOptions } from '../../../manage/sign-in/accounts/passkeys.ts';
 import { signInByPasskey, signInByPassword } from '../../../manage/sign-in/accounts/sign-in.ts';
 import { sendSession } from './show-session.ts';
 import { visitorOf } from './visitor.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
 
 const SIGN_IN = { scope: 'public', config: { isSignIn: true } } as const;
 const WITH_PASSKEY = { ...SIGN_IN, config: { ...SIGN_IN.config, body: KEYS_BODY } } as const;
@@ -149,6 +151,10 @@ function passwordRoutes(api: Endpoints, context: ApiContext): void {
   api.delete('/v1/account/password', {
     ...OWN,
     summary: "Remove the caller's password and its second factor",
+    review: () =>
+      describeAct('Remove', 'password', null, [
+        'You then sign in only with passkeys. Your authenticator app is removed too.',
+      ]),
     handler: (request) => removePassword(context, callerOf(request)),
   });
 
@@ -174,6 +180,8 @@ function passwordRoutes(api: Endpoints, context: ApiContext): void {
   api.delete('/v1/account/totp', {
     ...OWN,
     summary: 'Stop requiring a code with the password',
+    review: () =>
+      describeAct('Remove', 'authenticator app', null, ['Your password alone then signs you in.']),
     handler: (request) => disableTotp(context, callerOf(request)),
   });
 }
@@ -203,6 +211,15 @@ function passkeyRoutes(api: Endpoints, context: ApiContext): void {
     ...OWN,
     summary: 'Remove a passkey',
     params: Strict({ id: Uuid7 }),
+    review: async (request) => {
+      const { id } = request.params;
+      const { passkeys } = await describeAccount(context.database, callerOf(request));
+      const { name } = found(
+        passkeys.find((one) => one.id === id),
+        `passkey ${id}`,
+      );
+      return describeAct('Remove', 'passkey', name, ['You cannot sign in with it any more.']);
+    },
     handler: (request) => removePasskey(context, callerOf(request), request.params.id),
   });
 }

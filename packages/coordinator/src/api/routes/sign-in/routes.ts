@@ -16,6 +16,8 @@ import { bearerOf, callerIn } from '../../http/access/auth.ts';
 import { accountRoutes } from './accounts.ts';
 import { sendSession, showSession } from './show-session.ts';
 import { visitorOf } from './visitor.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
+import { NOT_REHEARSED } from '../../http/act-review.ts';
 
 export function sessionRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'session');
@@ -51,6 +53,8 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
     teams: 'shared',
     operationId: 'signOut',
     summary: 'Sign out',
+    config: NOT_REHEARSED,
+    review: () => describeAct('End', 'session', null, ['You are signed out on this device.']),
     handler: async (request, reply) => {
       const isSecure = isOverHttps(request, settings.publicUrl);
       const id = bearerOf(request) ?? sessionIdOf(request, isSecure);

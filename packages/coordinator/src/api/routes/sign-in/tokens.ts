@@ -14,6 +14,7 @@ import { endpoints } from '../../http/endpoints.ts';
 import { paginate, BY_UUID } from '../../http/pagination.ts';
 import { createToken, revoke, requireToken } from '../../../manage/sign-in/tokens.ts';
 import { callerIn } from '../../http/access/auth.ts';
+import { reviewTokenRevocation } from '../../../manage/people/review.ts';
 
 const Path = Strict({ id: Uuid7 });
 
@@ -57,6 +58,7 @@ export function tokenRoutes(app: Router, context: ApiContext): void {
     scope: 'tokens:write',
     summary: 'Revoke a token, from the next request on',
     params: Path,
+    review: (request) => reviewTokenRevocation(context, request.params.id, callerIn(request)),
     handler: ({ params, actor, token }) => revoke(database, params.id, token?.scopes ?? [], actor),
   });
 }

@@ -6,6 +6,7 @@ import {
   Strict,
   covers,
   SOURCE_KIND,
+  plural,
 } from '@trustmonitor/protocol';
 import { raiseTest, rotateKey } from '../../../alerting/sources/change.ts';
 import { FORMATS } from '../../../alerting/sources/formats/index.ts';
@@ -22,6 +23,7 @@ import { endpoints } from '../../http/endpoints.ts';
 import { amongAll, ResourceRoutes } from '../../http/resources/routes.ts';
 import { SOURCES } from '../../../alerting/sources/resource.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ id: Slug });
 
@@ -39,6 +41,13 @@ export function sourceRoutes(app: Router, context: ApiContext): void {
       }),
     }),
     notes: { write: 'A source keeps its key.', delete: 'This resolves its open alerts.' },
+    async reviewDeletion({ definition }) {
+      const { open } = await countAlerts(database, definition.id);
+      return [
+        'Its address stops working, so the alerts of its sender reach nobody.',
+        open > 0 && `This resolves ${plural(open, 'open alert')}.`,
+      ];
+    },
     missing: (id) => notFound(`source ${id}`, '`trustmonitor sources` lists existing ones.'),
   })
     .addList<StoredSource>({
@@ -63,6 +72,10 @@ export function sourceRoutes(app: Router, context: ApiContext): void {
     summary: 'Give a source a new key; the old one stops working',
     params: Path,
     response: { 200: SourceResource },
+    review: ({ params: { id } }) =>
+      describeAct('Rotate', 'key', `of ${id}`, [
+        'The old key stops working, so alerts are lost until the sender has the new address.',
+      ]),
     handler: async ({ params: { id }, actor }, reply) => {
       await rotateKey(database, id, actor);
       return (await operations.get(reply)) as SourceResource;

@@ -18,11 +18,16 @@ import {
   declare,
   removeDeclared,
 } from '../../../publishing/status-pages/updates/declare.ts';
-import { selectDeclaredList } from '../../../publishing/status-pages/tables/declared-table.ts';
+import {
+  selectDeclaredList,
+  selectDeclared,
+} from '../../../publishing/status-pages/tables/declared-table.ts';
 import { readDeclared, showDeclared } from '../../../publishing/status-pages/updates/show.ts';
 import { outOfReach, reachIn } from '../../http/access/teams.ts';
 import { hasPage, pagesWithin } from '../../../publishing/status-pages/definitions/teams.ts';
 import { ofDeclared } from './teams.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
 
 const Path = Strict({ id: Uuid7 });
 
@@ -103,6 +108,12 @@ function writeRoutes(api: Endpoints, context: ApiContext): void {
     teams: ofDeclared,
     summary: 'Delete an incident that was declared by mistake',
     params: Path,
+    review: async ({ params: { id } }) => {
+      const { page, title } = found(await selectDeclared(context.database, id), `incident ${id}`);
+      return describeAct('Delete', 'incident', `“${title}”`, [
+        `It leaves the status page ${page}. Messages that were sent cannot be recalled.`,
+      ]);
+    },
     handler: ({ params, actor }) => removeDeclared(context, params.id, actor),
   });
 }

@@ -70,6 +70,7 @@ export function definitionRoutes(app: Router, context: ApiContext): void {
     kind: STATUS_PAGE_KIND,
     storage: STATUS_PAGES,
     config: CHANGES_REFERRER,
+    reviewDeletion: () => ['Its address, feeds and badges stop working.'],
     show: ({ definition }) => definition,
     etagOf: ({ definition, passwordDigest }) =>
       etagOfState(passwordDigest === null ? definition : [definition, passwordDigest]),

@@ -8,6 +8,7 @@ import {
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { ofPage } from './teams.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 export function formerMonitorRoutes(app: Router, context: ApiContext): void {
   const { database, clock } = context;
@@ -31,6 +32,10 @@ export function formerMonitorRoutes(app: Router, context: ApiContext): void {
     teams: ofPage,
     summary: 'Withdraw the incidents and maintenance of a former monitor from a status page',
     params: Strict({ id: Slug, monitor: Slug }),
+    review: ({ params: { id, monitor } }) =>
+      describeAct('Withdraw', 'incidents', `of ${monitor}`, [
+        `They leave the status page ${id} with its maintenance, and links to them stop working.`,
+      ]),
     handler: async ({ params, actor }) => {
       const { page } = await requireStatusPage(database, params.id);
       await withdrawMonitor(context, page, params.monitor, actor);

@@ -25,6 +25,7 @@ import { removeSubscriber } from '../../../publishing/status-pages/subscribers/r
 import { findShortfalls } from '../../../publishing/status-pages/subscribers/shortfall.ts';
 import { selectClaimedPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
 import { ofPage } from './teams.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 export function subscriberRoutes(app: Router, { database }: ApiContext): void {
   const api = endpoints(app, 'status pages');
@@ -83,6 +84,10 @@ export function subscriberRoutes(app: Router, { database }: ApiContext): void {
     teams: ofPage,
     summary: 'Remove a subscriber',
     params: Strict({ id: Slug, subscriber: Uuid7 }),
+    review: ({ params: { id } }) =>
+      describeAct('Remove', 'subscriber', null, [
+        `They get no more messages of the status page ${id}.`,
+      ]),
     handler: ({ params: { id, subscriber }, actor }) =>
       removeSubscriber(database, id, subscriber, actor),
   });

@@ -31,6 +31,7 @@ import {
 } from '../../../publishing/status-pages/tables/updates-table.ts';
 import { hasPage } from '../../../publishing/status-pages/definitions/teams.ts';
 import { selectDeclared } from '../../../publishing/status-pages/tables/declared-table.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const OfIncident = Strict({ incident: Uuid7 });
 const ListQuery = Strict({
@@ -126,6 +127,10 @@ function writeRoutes(api: Endpoints, context: ApiContext): void {
     summary:
       'Withdraw a status update from pages and feeds; messages that were sent cannot be recalled',
     params: Strict({ id: Uuid7 }),
+    review: () =>
+      describeAct('Withdraw', 'update', null, [
+        'It leaves status pages and feeds. Messages that were sent cannot be recalled.',
+      ]),
     handler: async (request) => {
       await requireUpdate(request, request.params.id);
       await withdrawUpdate(context, request.params.id, request.actor);

@@ -13,6 +13,7 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { paginate, BY_UUID } from '../../http/pagination.ts';
 import { liftBan, requireBan } from '../../../alerting/traffic/bans/lift.ts';
+import { describeAct } from '../../../platform/runtime/describe-act.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
@@ -49,6 +50,10 @@ export function trafficBanRoutes(app: Router, { database }: ApiContext): void {
     scope: 'bans:write',
     summary: 'Lift the ban of a client; it is `lifting` until its agent confirms',
     params: Path,
+    review: async ({ params: { id } }) => {
+      const { client } = await requireBan(database, id);
+      return describeAct('Lift', 'ban', `of ${client}`, ['Its requests reach the site again.']);
+    },
     handler: ({ params: { id }, actor }) => liftBan(database, id, actor),
   });
 }
