@@ -427,6 +427,96 @@ begin
      order by id for key share;
 end $function$;
 
+CREATE OR REPLACE FUNCTION public.name_audit_actor(actor text, used uuid, written_at timestamp with time zone)
+ RETURNS jsonb
+ LANGUAGE plpgsql
+ STABLE
+AS $function$
+declare
+  person text;
+  tokens uuid[];
+begin
+  select max(account.name), array_agg(token.uid) filter (where account.id is null and token.created_by <> 'oidc')
+    into person, tokens
+    from token left join account on account.token_id = token.id
+   where token.uid = used
+      or used is null and token.name = actor
+         and case when written_at is null then account.id is not null and token.revoked_at is null
+                  else written_at between token.created_at and coalesce(token.revoked_at, 'infinity') end;
+  return case
+    when person is not null and tokens is null then jsonb_build_object('actorKind', 'person', 'actorName', person)
+    when person is not null then '{}'
+    when tokens is not null and (used is not null or actor <> 'system') then
+      jsonb_strip_nulls(jsonb_build_object('actorKind', 'token', 'actorToken', case when cardinality(tokens) = 1 then tokens[1] end))
+    when actor = 'system' then '{"actorKind": "system"}'
+    else '{}' end;
+end $function$;
+
+CREATE OR REPLACE FUNCTION public.name_audit_subject(act text, target text, facts jsonb, written_at timestamp with time zone)
+ RETURNS text
+ LANGUAGE plpgsql
+ STABLE
+AS $function$
+declare
+  noun text := case when act = 'team.moved' then facts ->> 'kind' else split_part(act, '.', 1) end;
+  target_id uuid := case when target ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' then target end;
+  monitor_id text := target;
+  called text;
+begin
+  -- The SLA of a monitor has the actions of a named one, without fields.
+  if noun in ('monitor', 'check', 'report', 'incident') or noun = 'sla' and act <> 'team.moved' and not facts ? 'fields' then
+    if noun = 'incident' then
+      called := coalesce(facts ->> 'title', (select title from declared_incident where id = target_id));
+      monitor_id := (select monitor from incident where id = target_id);
+    end if;
+    return coalesce(called, (
+      select definition ->> 'name' from monitor_revision
+       where monitor = monitor_id and coalesce(revision = (facts ->> 'revision')::int, created_at <= written_at, true)
+       order by revision desc limit 1));
+  elsif noun in ('token', 'session') and target_id is not null then
+    return (select case when account.id is null then format('%s #%s', token.name, right(target, 6))
+                        when account.name <> account.email then format('%s (%s)', account.name, account.email)
+                        else account.name end
+              from token left join account on account.token_id = token.id where token.uid = target_id);
+  elsif noun in ('user', 'own_channel', 'own_paging', 'chat_user', 'calendar', 'shift_notice') then
+    return (select case when account.name <> account.email then format('%s (%s)', account.name, account.email) else account.name end
+              from account join token on token.id = account.token_id
+             where (account.id = target_id or token.name = target) and coalesce(account.created_at <= written_at, true)
+             order by account.id desc limit 1);
+  elsif noun = 'silence' then
+    return (select coalesce((select string_agg(coalesce(name_audit_subject('monitor.', named, '{}', written_at), named), ', ')
+                               from jsonb_array_elements_text(match -> 'monitors') as named
+                             having count(*) <= 5), reason)
+              from silence where id = target_id);
+  elsif noun = 'warning' then
+    return (select summary from warning where id = target_id);
+  elsif noun = 'notice' then
+    return (select subject from notice where id = target_id);
+  elsif noun = 'ban' then
+    return regexp_replace(facts ->> 'subject', '^address:', '');
+  elsif noun = 'traffic_ban' then
+    return coalesce(facts ->> 'client', (select client from traffic_ban where id = target_id));
+  elsif noun = 'join_token' then
+    return (select format('%s for %s', target, subject) from audit
+             where action = 'agent.invited' and detail ->> 'id' = target order by id desc limit 1);
+  end if;
+
+  -- A resource that is written or deleted has its name in the entry.
+  called := coalesce(facts #>> '{version,name}', facts #>> '{version,title}', facts #>> '{after,name}', facts #>> '{before,name}',
+                     jsonb_path_query_first(facts, '$.fields[*] ? (@.field == "name" || @.field == "title").before') #>> '{}');
+  if called is not null or facts ? 'fields' then
+    return called;
+  end if;
+  return case
+    when noun = 'channel' then (select definition ->> 'name' from channel where id = target)
+    when noun in ('rotation', 'override') then (select definition ->> 'name' from rotation where id = target)
+    when noun = 'source' then (select definition ->> 'name' from source where id = target)
+    when noun = 'slo' then (select definition ->> 'name' from slo where id = target)
+    when noun = 'maintenance' then (select definition ->> 'name' from maintenance_window where id = target)
+    when noun = 'status_page' then (select definition ->> 'title' from status_page where id = target)
+    when noun = 'client' then (select name from client where id = target order by removed_at desc limit 1) end;
+end $function$;
+
 CREATE OR REPLACE FUNCTION public.network_time(seconds double precision)
  RETURNS timestamp with time zone
  LANGUAGE sql
@@ -939,6 +1029,7 @@ CREATE TABLE audit (
   request_id text,
   before bytea,
   after bytea,
+  names jsonb,
   CONSTRAINT audit_pkey PRIMARY KEY (id),
   CONSTRAINT audit_after_check CHECK (octet_length(after) = 32),
   CONSTRAINT audit_before_check CHECK (octet_length(before) = 32),
@@ -2841,6 +2932,7 @@ CREATE TABLE token (
   CONSTRAINT token_hash_key UNIQUE (hash),
   CONSTRAINT token_uid_key UNIQUE (uid)
 );
+CREATE INDEX token_by_name ON token USING btree (name);
 CREATE TRIGGER count_validity AFTER INSERT OR DELETE OR UPDATE OF name, hash, scopes, expires_at, revoked_at ON token FOR EACH ROW EXECUTE FUNCTION count_change();
 
 CREATE TABLE traffic_ban (

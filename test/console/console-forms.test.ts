@@ -224,12 +224,13 @@ describe('a form', () => {
     const entries = Array.from({ length: 50 }, (_, i) => ({ ...ENTRY, id: String(i) }));
     answers.set('/v1/audit', () => ({ body: { data: entries, nextCursor: 'older' } }));
     await go('/audit');
-    await page.getByLabel('Action').fill('monitor.updated');
-    await page.getByRole('button', { name: 'Show' }).click();
-    await page.waitForURL('**/audit?action=monitor.updated');
+    const search = page.getByRole('main').getByRole('search');
+    await search.getByLabel('Search').fill('shop');
+    await search.getByRole('button', { name: 'Search' }).click();
+    await page.waitForURL('**/audit?q=shop');
     const older = page.waitForRequest((request) => request.url().includes('cursor=older'));
     await page.getByRole('button', { name: 'More changes' }).click();
-    expect(new URL((await older).url()).searchParams.get('action')).toBe('monitor.updated');
+    expect(new URL((await older).url()).searchParams.get('q')).toBe('shop');
   });
 });
 
@@ -240,6 +241,7 @@ const ENTRY = {
   address: null,
   action: 'monitor.updated',
   subject: 'shop',
+  detail: {},
 };
 const TYPES: Readonly<Record<string, string>> = {
   '.js': 'text/javascript',

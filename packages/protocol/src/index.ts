@@ -104,6 +104,13 @@ export * from './messages/trace.ts';
 export { TrafficAssertion, formatTrafficAssertion } from './assertions/traffic-assertion.ts';
 export * from './values/uuid7.ts';
 export * from './votes/verdict.ts';
+export { fieldWords, valueWords } from './api/field-words.ts';
+export {
+  describeActor,
+  describeAuditEntry,
+  matchAuditEntries,
+  nameToken,
+} from './api/audit-words.ts';
 export { describeRegistration } from './api/registration-words.ts';
 export {
   WARNING_LIMITS_MS,

@@ -1,6 +1,12 @@
 /** Who changed a resource, what they changed, and restoring a version. */
 import type { Address, Path } from '@trustmonitor/client';
-import type { ChangeResource, FieldChange } from '@trustmonitor/protocol';
+import {
+  describeActor,
+  fieldWords,
+  valueWords,
+  type ChangeResource,
+  type FieldChange,
+} from '@trustmonitor/protocol';
 import { useEffect } from 'react';
 import { useRoutedRecipients } from '../recipients/recipients.ts';
 import { send } from '../api/client.ts';
@@ -8,7 +14,6 @@ import { ActionButton } from '../parts/act.tsx';
 import { LoadState } from '../parts/basics.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Ago } from '../parts/time.tsx';
-import { fieldWords, valueWords } from '../model/field-words.ts';
 import { showToast } from '../model/toast.ts';
 
 /** The resources that have a history. */
@@ -63,8 +68,8 @@ export function Changes({
         {data?.map((change, i) => (
           <li key={change.id}>
             <p className="grow">
-              <b title={change.actor}>
-                <bdi>{change.actorName ?? change.actor}</bdi>
+              <b>
+                <bdi>{describeActor(change)}</bdi>
               </b>{' '}
               {DONE[change.action]}{' '}
               <span className="muted">

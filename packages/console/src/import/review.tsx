@@ -1,7 +1,7 @@
 /** Reviews and selects the objects to import. */
 import { route } from '@trustmonitor/client';
 import { placeHistories, summaryOf } from '@trustmonitor/import';
-import type { PlanInput, StatusPage } from '@trustmonitor/protocol';
+import { fieldWords, type PlanInput, type StatusPage } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
 import { Unchecked, ApiProblem, getAll, putVersioned, write } from '../api/client.ts';
 import {
@@ -23,7 +23,6 @@ import { Checkbox } from '../parts/field.tsx';
 import { paths } from '../routes.ts';
 import { ImportTable, SKIPPED } from './table.tsx';
 import { showToast } from '../model/toast.ts';
-import { fieldWords } from '../model/field-words.ts';
 import { Folded } from '../parts/fold.tsx';
 
 interface ReviewProps {

@@ -1,6 +1,6 @@
 /** Edits a monitor as a form or as YAML, kept in sync. */
 import { route } from '@trustmonitor/client';
-import type { MonitorResource } from '@trustmonitor/protocol';
+import { fieldWords, type MonitorResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { Unchecked, get, write as send } from '../api/client.ts';
 import { createMonitor } from '../api/create-monitor.ts';
@@ -15,7 +15,6 @@ import {
   kindOf,
   type Draft,
 } from '../model/draft.ts';
-import { fieldWords } from '../model/field-words.ts';
 import { MonitorLink } from '../parts/monitor-link.tsx';
 import { withFields, type Fields } from '../model/fields.ts';
 import { asideOfRestored, leftBehind } from '../model/type-change.ts';

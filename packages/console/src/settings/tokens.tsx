@@ -1,6 +1,6 @@
 /** API tokens, with their permissions and expiry. */
 import { route } from '@trustmonitor/client';
-import { DAY_MS, type CreatedToken, type TokenResource } from '@trustmonitor/protocol';
+import { DAY_MS, nameToken, type CreatedToken, type TokenResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
@@ -33,12 +33,12 @@ interface TokenProps {
 }
 
 function Token({ token, mayWrite, reload }: TokenProps) {
-  const { id, name, scopes, team, state, expiresAt, lastUsedAt } = token;
+  const { id, scopes, team, state, expiresAt, lastUsedAt } = token;
   return (
     <li>
       <div className="grow">
         <b>
-          <bdi>{name}</bdi>
+          <bdi>{nameToken(token)}</bdi>
         </b>{' '}
         {state !== 'active' && <span className="tag">{state}</span>}
         <p className="muted">

@@ -1,10 +1,9 @@
 /** What the on-call forms write, and what they say before a change. */
-import { newIdOf, type Channel, type RoutingInput } from '@trustmonitor/protocol';
+import { valueWords, newIdOf, type Channel, type RoutingInput } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { caveatsOf } from '../../src/recipients/consequences.ts';
 import { fixSkipping, NEXT, withRotation } from '../../src/on-call/routing-rule.ts';
 import { isUnrouted, withAllChannels } from '../../src/alerts/default-rule.ts';
-import { valueWords } from '../../src/model/field-words.ts';
 
 const RULE = { isOn: true, to: NEXT, minutes: '10' };
 

@@ -1,5 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { ACTOR_FIELDS } from './audit.ts';
 import { FieldChange } from './plan.ts';
 
 /** One change of a monitor, or of another resource of a monitors file. */
@@ -7,6 +8,7 @@ export const ChangeResource = Strict({
   id: Uuid7,
   at: Timestamp,
   actor: Type.String({ description: 'An email address, the name of a token, or `system`.' }),
+  ...ACTOR_FIELDS,
   actorName: Nullable(Type.String()),
   action: Type.Enum(['create', 'update', 'delete']),
   fields: Type.Union([Type.Array(FieldChange), Type.Null()], {

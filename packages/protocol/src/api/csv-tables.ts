@@ -3,6 +3,8 @@ import type { CsvColumns } from './csv.ts';
 import { percentOf } from '../values/percent.ts';
 import type { ReviewRow } from './alert-review.ts';
 import type { AlertResource } from './alerts.ts';
+import type { AuditResource } from './audit.ts';
+import { describeAuditEntry } from './audit-words.ts';
 import type { IncidentResource } from './incidents.ts';
 import { outageLength } from './outage-length.ts';
 import type { PastCheck } from './look-back.ts';
@@ -89,4 +91,15 @@ export const REVIEW_CSV: CsvColumns<ReviewRow> = {
   'median time to answer (s)': ({ answerMs }) => (answerMs === null ? null : seconds(answerMs)),
   'time zone': ({ timezone }) => timezone,
   id: ({ id }) => id,
+};
+
+export const AUDIT_CSV: CsvColumns<AuditResource> = {
+  'time (UTC)': ({ at }) => time(at),
+  who: (entry) => describeAuditEntry(entry).who,
+  action: (entry) => describeAuditEntry(entry).action,
+  target: (entry) => describeAuditEntry(entry).target,
+  details: (entry) => describeAuditEntry(entry).details.join('; '),
+  address: ({ address }) => address,
+  'target id': ({ subject }) => subject,
+  entry: ({ id }) => id,
 };

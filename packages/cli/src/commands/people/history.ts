@@ -1,5 +1,9 @@
-/** `trustmonitor history [list|restore]` */
+/** `trustmonitor history [list|search|restore]` */
 import {
+  AUDIT_CSV,
+  AuditResource,
+  describeActor,
+  describeAuditEntry,
   MONITOR_KIND,
   RESOURCE_KINDS,
   TrustMonitorError,
@@ -11,6 +15,9 @@ import { connectToChange } from '../../platform/ask-first.ts';
 import { connectApi } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { chooseLimit, withPeriod, type PeriodOptions } from '../../platform/input/period.ts';
+import { periodQuery } from '../../platform/input/times.ts';
+import { printCsv } from '../../platform/output/csv.ts';
 import { printable } from '@trustmonitor/cli-base/output/printable';
 import { instant } from '@trustmonitor/cli-base/output/words';
 import { describeField } from '../../platform/monitors-file/print-plan.ts';
@@ -24,6 +31,7 @@ const DONE = { create: 'created it', update: 'changed it', delete: 'deleted it' 
 export function command(context: Context): Command {
   return new Command('history')
     .addCommand(listCommand(context), { isDefault: true })
+    .addCommand(searchCommand(context))
     .addCommand(restoreCommand(context));
 }
 
@@ -54,9 +62,35 @@ function listCommand({ settings, terminal }: Context): Command {
     });
 }
 
-function describeChange({ id, at, actor, action, fields }: ChangeResource): string[] {
-  const head = printable(`${instant(at)}  ${actor} ${DONE[action]}  (${id})`);
+function describeChange(change: ChangeResource): string[] {
+  const { id, at, action, fields } = change;
+  const head = printable(`${instant(at)}  ${describeActor(change)} ${DONE[action]}  (${id})`);
   return [head, ...(action === 'update' ? (fields ?? []).map(describeField) : [])];
+}
+
+function searchCommand({ settings, terminal }: Context): Command {
+  return withPeriod(withApiData(new Command('search')))
+    .description('search the whole change history, newest first')
+    .argument('[words...]', 'such as: token revoked (default: the last 50 changes)')
+    .action(async (words: string[], options: ApiDataOptions & PeriodOptions) => {
+      const api = await connectApi(options, settings);
+      const q = words.join(' ').trim();
+      const query = q === '' ? { limit: chooseLimit(options, 50) } : { q };
+      const entries = await api.list('/v1/audit', AuditResource, {
+        ...periodQuery(options),
+        ...query,
+      });
+      if (options.json === true) terminal.json(entries);
+      else if (options.csv === true) printCsv(terminal, AUDIT_CSV, entries);
+      else if (entries.length === 0) terminal.say('No matching entries.');
+      else terminal.print(entries.flatMap(describeEntry).map(printable).join('\n'));
+    });
+}
+
+function describeEntry(entry: AuditResource): string[] {
+  const { who, action, target, details } = describeAuditEntry(entry);
+  const what = target === '' ? action : `${action}: ${target}`;
+  return [`${instant(entry.at)}  ${what}, by ${who}`, ...details.map((line) => `     ${line}`)];
 }
 
 function restoreCommand({ settings, terminal }: Context): Command {

@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { clientName } from '@trustmonitor/alerting';
 import type { FastifyRequest } from 'fastify';
+import { nameActor, type StoredToken } from '../../platform/accounts/tokens-table.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 
 declare module 'fastify' {
@@ -31,6 +32,10 @@ export function subjectOf(address: string): string {
 
 export function actorOf({ address, id }: FastifyRequest, name: string): Actor {
   return { name, address, requestId: id };
+}
+
+export function actorByToken(request: FastifyRequest, token: StoredToken): Actor {
+  return { ...actorOf(request, nameActor(token)), token: token.id };
 }
 
 export function mayBeBanned(address: string): boolean {

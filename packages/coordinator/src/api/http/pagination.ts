@@ -15,6 +15,8 @@ export interface Page<T> {
 
 export const limitOf = (query: { limit?: number }): number => query.limit ?? DEFAULT_LIMIT;
 
+export const writeCursor = (key: string): string => Buffer.from(key).toString('base64url');
+
 /** Decodes a cursor; null for the first page. Throws `input.invalid`. */
 export function readCursor(cursor: string | undefined, pattern: RegExp): string | null {
   if (cursor === undefined) return null;
@@ -30,7 +32,7 @@ export function pageOf<T>(rows: readonly T[], limit: number, keyOf: (row: T) => 
   const data = rows.slice(0, limit);
   const last = data.at(-1);
   const hasMore = rows.length > limit && last !== undefined;
-  return { data, nextCursor: hasMore ? Buffer.from(keyOf(last)).toString('base64url') : null };
+  return { data, nextCursor: hasMore ? writeCursor(keyOf(last)) : null };
 }
 
 /** One page of a list ordered by `key`. `select` gets the previous page's last key, or null. */

@@ -193,10 +193,13 @@ export class Enrolment {
     if (newest !== undefined) await awaitIssue(newest, clock);
     const version = await database.transaction(async (tx) => {
       let { ring } = await lockKeyRings(tx, keyRings);
+      const known = listJoinable(ring);
       for (const envelope of envelopes) ring = await storeNextRing(tx, envelope, ring, keyRings);
       reportKey.requireNamedBy(ring);
       const subject = String(ring.version);
       await insertAudit(tx, { actor, action: 'keyring.published', subject });
+      for (const region of listJoinable(ring).difference(known))
+        await insertAudit(tx, { actor, action: 'region.added', subject: region });
       return ring.version;
     });
     await keyRings.refresh(database);
@@ -377,3 +380,6 @@ export async function insertRing(tx: Queryable, ring: TrustedKeyRing): Promise<v
   await insertKeyRings(tx, [toStoredRing(ring)]);
   if (ring.document.policy.witness !== null) await appendToLog(tx, [loggableRing(ring)]);
 }
+
+const listJoinable = ({ document }: TrustedKeyRing): Set<string> =>
+  new Set(document.delegation?.regions.map(({ region }) => region));

@@ -73,6 +73,7 @@ export async function changeRegion(
 ): Promise<void> {
   const { database, keyRings } = deps;
   const change = { action: 'change', ...wanted } as const;
+  const wasPrivate = keyRings.ring.isPrivate(region);
   const { needsRoot } = await requireAllowed(database, region, change, deps);
   if (needsRoot) {
     const isPrivate = wanted.private === true;
@@ -94,7 +95,9 @@ export async function changeRegion(
       await requireAllowed(tx, region, change, deps);
       await updateRegionTeam(tx, region, wanted.team);
     }
-    await insertAudit(tx, { actor, action: 'region.changed', subject: region, detail: wanted });
+    const before = { private: wasPrivate, team };
+    const detail = { ...wanted, before, after: { ...before, ...wanted } };
+    await insertAudit(tx, { actor, action: 'region.changed', subject: region, detail });
   });
 }
 

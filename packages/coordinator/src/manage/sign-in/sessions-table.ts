@@ -125,9 +125,13 @@ export async function deleteSessionsOf(tx: Queryable, token: Uuid7, except: stri
 }
 
 /** False if there was none. */
-export async function deleteSession(tx: Queryable, hash: string): Promise<boolean> {
-  const { rowCount } = await tx.query(`delete from session where hash = decode($1, 'hex')`, [hash]);
-  return rowCount === 1;
+/** Returns where it was begun; null if there is none. */
+export async function deleteSession(tx: Queryable, hash: string) {
+  const { rows } = await tx.query<{ device: string | null; address: string | null }>(
+    `delete from session where hash = decode($1, 'hex') returning device, address`,
+    [hash],
+  );
+  return rows[0] ?? null;
 }
 
 /** Stores a sign-in code and returns its expiry. */

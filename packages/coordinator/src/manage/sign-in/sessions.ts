@@ -11,7 +11,7 @@ import {
   insertSession,
   useSession,
 } from './sessions-table.ts';
-import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
+import { nameActor, type StoredToken } from '../../platform/accounts/tokens-table.ts';
 import { hashToken, newSecret } from '../../platform/runtime/token.ts';
 import { findToken } from './find-token.ts';
 import { admit, nameOf, whyRefused } from './oidc/people.ts';
@@ -86,13 +86,14 @@ export async function beginSession(
   { trusted = false, hours = trusted ? TRUSTED_HOURS : SESSION_HOURS, detail }: Terms,
 ): Promise<NewSession> {
   const id = newSecret();
-  const [hash, actor] = [hashToken(id), actorNamed(token.name)];
-  const { address } = actor;
+  const [hash, { address }] = [hashToken(id), actorNamed(token.name)];
   await insertSession(tx, { hash, token: token.id, hours, isTrusted: trusted, device, address });
   const begun = await useSession(tx, hash);
   if (begun === null) throw new TrustMonitorError('auth.refused', 'your access has ended');
   if (begun.token.account !== null) await noteSignIn(tx, begun.token.account);
-  await insertAudit(tx, { actor, action: 'session.begun', subject: token.id, detail });
+  const actor = { ...actorNamed(nameActor(begun.token)), token: token.id };
+  const entry = { actor, action: 'session.begun', subject: token.id };
+  await insertAudit(tx, { ...entry, detail: { ...detail, device } });
   return { id, endsAt: begun.expiresAt, token: begun.token };
 }
 
@@ -117,8 +118,9 @@ export function endSession(
   actor: Actor,
 ): Promise<void> {
   return database.transaction(async (tx) => {
-    if (!(await deleteSession(tx, hash))) return;
-    await insertAudit(tx, { actor, action: 'session.ended', subject: token });
+    const detail = await deleteSession(tx, hash);
+    if (detail === null) return;
+    await insertAudit(tx, { actor, action: 'session.ended', subject: token, detail });
   });
 }
 

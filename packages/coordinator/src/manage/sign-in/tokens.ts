@@ -90,10 +90,11 @@ export async function listTokensBeyond(db: Queryable, account: Uuid7, kept: read
 }
 
 async function revokeStored(tx: Queryable, stored: ListedToken, actor: Actor): Promise<void> {
-  const { id, name } = stored;
+  const { id, name, scopes, team } = stored;
   await requireAnotherAdmin(tx, stored);
   if (!(await revokeToken(tx, id))) return;
-  await insertAudit(tx, { actor, action: 'token.revoked', subject: id, detail: { name } });
+  const detail = { name, scopes, ...(team !== null && { team }) };
+  await insertAudit(tx, { actor, action: 'token.revoked', subject: id, detail });
 }
 
 export async function requireToken(db: Queryable, id: Uuid7): Promise<ListedToken> {

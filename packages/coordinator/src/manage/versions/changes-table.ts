@@ -1,13 +1,13 @@
 /** The audit entries that changed one resource. */
 import type { FieldChange, Uuid7 } from '@trustmonitor/protocol';
+import { AUDIT_NAMES, type AuditNames } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export interface StoredChange {
   readonly id: Uuid7;
   readonly at: Date;
   readonly actor: string;
-  /** The person's name, if the actor is one. */
-  readonly actorName: string | null;
+  readonly names: AuditNames;
   readonly action: 'create' | 'update' | 'delete';
   /** Null in entries from before differences were recorded. */
   readonly fields: FieldChange[] | null;
@@ -25,9 +25,7 @@ export async function selectChangePage(
   limit: number,
 ): Promise<StoredChange[]> {
   const { rows } = await db.query<StoredChange>(
-    `select uid as id, at, actor,
-            (select name from account where email = regexp_replace(actor, '^oidc:', '')
-              order by id desc limit 1) as "actorName",
+    `select uid as id, at, actor, ${AUDIT_NAMES} as names,
             case when after is null then 'delete' when before is null then 'create' else 'update' end
               as action,
             detail -> 'fields' as fields, detail -> 'version' as version,

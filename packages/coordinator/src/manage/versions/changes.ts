@@ -34,7 +34,8 @@ export async function selectChanges(
   const hidden = await presentHiddenFields(db, subject);
   const changes: ChangeResource[] = [];
   for (const row of kind === MONITOR_KIND ? rows : await sinceWithin(db, subject, rows, reach)) {
-    const { actor, actorName, action, fields, revision } = row;
+    const { actor, action, fields, revision } = row;
+    const { subjectName: _, ...who } = row.names;
     const definition =
       action === 'delete' || !mayWrite
         ? null
@@ -42,7 +43,8 @@ export async function selectChanges(
           ? row.version && { ...row.version, ...hidden }
           : await selectRevision(db, id, revision);
     const spec = definition && { ...kind.written(definition) };
-    changes.push({ id: row.id, at: row.at.toISOString(), actor, actorName, action, fields, spec });
+    const at = row.at.toISOString();
+    changes.push({ id: row.id, at, actor, actorName: null, ...who, action, fields, spec });
   }
   return changes;
 }

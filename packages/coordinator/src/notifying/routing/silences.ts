@@ -41,7 +41,7 @@ export async function createSilence(
       actor,
       action: 'silence.created',
       subject: stored.id,
-      detail: { until: body.until, reason },
+      detail: { match, until: body.until, reason },
       after: digestOfState(body),
     });
     return stored;
@@ -50,9 +50,10 @@ export async function createSilence(
 
 export function stopSilence(database: Database, id: Uuid7, actor: Actor): Promise<void> {
   return database.transaction(async (tx) => {
-    await requireSilence(tx, id);
+    const { match, reason } = await requireSilence(tx, id);
     if (!(await endSilence(tx, id, actor.name))) return;
-    await insertAudit(tx, { actor, action: 'silence.ended', subject: id });
+    const detail = { match, reason };
+    await insertAudit(tx, { actor, action: 'silence.ended', subject: id, detail });
   });
 }
 

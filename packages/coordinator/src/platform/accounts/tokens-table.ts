@@ -19,6 +19,10 @@ export interface ListedToken extends Omit<UsedToken, 'teamRoles' | 'account'> {
   readonly revokedAt: Date | null;
 }
 
+/** Acknowledgements and silences keep only this name, so that of an API token must not pass for a person or the system. */
+export const nameActor = ({ name, account }: Pick<StoredToken, 'name' | 'account'>): string =>
+  account === null && /@|^oidc:|^system$/i.test(name) ? `token:${name}` : name;
+
 export const VALID_TOKEN =
   'revoked_at is null and (token.expires_at is null or token.expires_at > $now)';
 const STALE = "(last_used_at is null or last_used_at < $now - interval '1 minute')";

@@ -23,7 +23,14 @@ import {
   updatePagedFor,
   updatePersonalDelay,
 } from './people-table.ts';
-import { defaultRows, loadPeople, toChannel, type Person, type PersonalChannel } from './people.ts';
+import {
+  defaultRows,
+  loadPeople,
+  toChannel,
+  wayOf,
+  type Person,
+  type PersonalChannel,
+} from './people.ts';
 import { newPersonalId, readDelay, readPersonalChannel } from './personal-input.ts';
 import { retireDestination } from '../channels/destination.ts';
 
@@ -107,7 +114,7 @@ export async function addOwnChannel(
     const kept =
       keepMail && hasMail && input.to?.toLowerCase() !== person.email ? defaultRows(person) : [];
     for (const one of [...kept, row]) await insertPersonalChannel(tx, person.id, one);
-    return { id: row.id, afterMs: row.afterMs };
+    return { id: row.id, afterMs: row.afterMs, channel: wayOf(row.definition) };
   });
 }
 
@@ -137,10 +144,10 @@ export function orderOwnChannels(self: Self, { channels }: PersonalOrderInput): 
 
 export function removeOwnChannel(self: Self, id: string): Promise<Person> {
   return changeOwn(self, 'own_channel.removed', async (tx, person) => {
-    const stored = person.channels.find((one) => one.id === id)?.stored;
+    const { stored, way } = person.channels.find((one) => one.id === id) ?? {};
     if (stored) await retireDestination(tx, stored);
     await deletePersonalChannel(tx, requireOwn(person, id).id);
-    return { id };
+    return { id, channel: way };
   });
 }
 

@@ -50,7 +50,7 @@ export const toChannel = (
   stored: resolve(row, person, shared),
 });
 
-const wayOf = (definition: PersonalRow['definition']): string =>
+export const wayOf = (definition: PersonalRow['definition']): string =>
   definition.by === 'channel' ? definition.channel.type : definition.by;
 
 /** Readable in an incident's timeline, and unique by `suffix` and the end of the account's id. */

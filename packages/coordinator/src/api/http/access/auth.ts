@@ -8,7 +8,7 @@ import { useSession } from '../../../manage/sign-in/sessions-table.ts';
 import { insertToken, type StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import { databaseFor } from '../admission.ts';
 import type { ApiContext } from '../context.ts';
-import { actorOf } from '../caller.ts';
+import { actorByToken } from '../caller.ts';
 import { isOverHttps, sessionIdOf } from '../cookie.ts';
 import { requireSameOrigin } from '../same-origin.ts';
 import type { TokenCache } from '../../../manage/sign-in/token-cache.ts';
@@ -81,7 +81,7 @@ export function requireTokens(app: FastifyInstance, context: ApiContext): void {
     const scopes = scope === 'token' || reach.isLimited ? [] : [scope];
     request.token = token;
     request.sessionEndsAt = session?.endsAt ?? null;
-    request.actor = { ...actorOf(request, token.name), token: token.id };
+    request.actor = actorByToken(request, token);
     const grant = {
       token: token.id,
       session: session?.hash ?? null,

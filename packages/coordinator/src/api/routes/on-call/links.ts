@@ -6,7 +6,7 @@ import { hashToken } from '../../../platform/runtime/token.ts';
 import { orRemembered } from '../../../platform/store/or-remembered.ts';
 import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
-import { actorOf } from '../../http/caller.ts';
+import { actorByToken } from '../../http/caller.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { deviceCookie, isDeviceOf, isOverHttps, sessionIdOf } from '../../http/cookie.ts';
 import { requireSameOrigin } from '../../http/same-origin.ts';
@@ -63,7 +63,7 @@ export function ackLinkRoutes(app: Router, context: ApiContext): void {
     if (token === undefined) {
       throw new TrustMonitorError('auth.missing', 'this browser is not known as the recipient’s');
     }
-    await acknowledgeLink(context, link, actorOf(request, token.name));
+    await acknowledgeLink(context, link, actorByToken(request, token));
     return (person === null ? reply : remember(reply, person, context)).status(204).send();
   });
 
@@ -90,7 +90,7 @@ async function take(request: FastifyRequest<Posted>, reply: FastifyReply, contex
   if (!isPerson && !isButton) {
     return show(reply.status(422), link, typed === null ? 'number' : 'number again', context);
   }
-  await acknowledgeLink(context, link, actorOf(request, person.token.name), !isPerson);
+  await acknowledgeLink(context, link, actorByToken(request, person.token), !isPerson);
   if (isPerson) remember(reply, person, context);
   return show(reply, await open(context, request.params.secret), 'nothing', context);
 }

@@ -61,22 +61,23 @@ async function requireRecent({ database, clock }: AccountDeps, caller: Caller): 
   });
 }
 
-/** Runs one audited change, which must leave a way to sign in. */
+/** Runs one audited change, which must leave a way to sign in. `work` may fill in the entry's detail. */
 async function change(
   deps: AccountDeps,
   caller: Caller,
   action: string,
-  work: (tx: Queryable, account: Account) => Promise<void>,
+  work: (tx: Queryable, account: Account, detail: Record<string, unknown>) => Promise<void>,
 ): Promise<void> {
   const account = await requireRecent(deps, caller);
   await deps.database.transaction(async (tx) => {
     await lockAccount(tx, account.id);
-    await work(tx, account);
+    const detail = {};
+    await work(tx, account, detail);
     const { hasPassword, passkeys } = await describeAccount(tx, caller);
     if (!hasPassword && passkeys.length === 0) {
       throw invalidInput('', 'this is your only way to sign in', 'Add another one first.');
     }
-    await insertAudit(tx, { actor: caller.actor, action, subject: account.actorName });
+    await insertAudit(tx, { actor: caller.actor, action, subject: account.actorName, detail });
   });
 }
 
@@ -152,7 +153,8 @@ export const addPasskey = (
   });
 
 export const removePasskey = (deps: AccountDeps, caller: Caller, id: Uuid7): Promise<void> =>
-  change(deps, caller, 'user.passkey_removed', async (tx, account) => {
+  change(deps, caller, 'user.passkey_removed', async (tx, account, detail) => {
     const own = (await selectPasskeys(tx, account.id)).find((key) => key.id === id);
-    await deletePasskey(tx, found(own, `passkey ${id}`).id);
+    detail['passkey'] = found(own, `passkey ${id}`).name;
+    await deletePasskey(tx, id);
   });

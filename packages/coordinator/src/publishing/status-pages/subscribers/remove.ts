@@ -12,10 +12,12 @@ export function removeSubscriber(
   actor: Actor,
 ): Promise<void> {
   return database.transaction(async (tx) => {
-    if (!(await deleteSubscriber(tx, page, subscriber))) {
+    const address = await deleteSubscriber(tx, page, subscriber);
+    if (address === null) {
       throw new TrustMonitorError('not_found', `${page} has no subscriber ${subscriber}`);
     }
-    const detail = { subscriber };
+    // The audit log is permanent, so it keeps only enough of an email address to recognise it.
+    const detail = { subscriber, address: address.replace(/^(.)[^@]*@/u, '$1…@') };
     await insertAudit(tx, { actor, action: 'status_page.unsubscribed', subject: page, detail });
   });
 }

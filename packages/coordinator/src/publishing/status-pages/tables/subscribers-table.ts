@@ -243,12 +243,13 @@ export async function selectSubscriberList(
 }
 
 /** False if there was none. */
-export async function deleteSubscriber(tx: Queryable, page: string, id: string): Promise<boolean> {
-  const { rowCount } = await tx.query(
-    'delete from status_page_subscriber where page = $1 and id = $2',
+/** Returns its address, as operators see it; null if there is none. */
+export async function deleteSubscriber(tx: Queryable, page: string, id: string) {
+  const { rows } = await tx.query<{ address: string }>(
+    `delete from status_page_subscriber where page = $1 and id = $2 returning split_part(address, ' ', 1) as address`,
     [page, id],
   );
-  return rowCount === 1;
+  return rows[0]?.address ?? null;
 }
 
 export async function deleteAllSubscribers(tx: Queryable, page: string): Promise<void> {
