@@ -5,13 +5,13 @@ import type { Inbox, PageNews, Notification } from './pages.ts';
 
 type Channels = RoutingConfig['channels'];
 
-/** Null for a channel that nobody answers: a program's, or a client's. */
+/** Null for a client's channel, which nobody answers. */
 export function readInbox(channel: string, facts: Omit<ChannelFacts, 'maxItems'>): Inbox | null {
   const { isPaging, isPersonal, owner, perGroup, only } = facts;
   if (only !== undefined) return null;
   if (isPersonal) return { channel, kind: 'phone', person: owner || channel };
   if (perGroup !== undefined) return { channel, kind: perGroup === 'page' ? 'phone' : 'chat' };
-  return isPaging ? { channel, kind: 'pager' } : null;
+  return { channel, kind: isPaging ? 'pager' : 'chat' };
 }
 
 /** Whether no shared channel wakes anybody, no rule names a person or a rotation, and nobody asks for every outage. */

@@ -3,7 +3,7 @@
  *
  *     phone   each message that says "down": the first, an update, a later step or a reminder
  *     pager   a message that opens one of its alerts, or reopens one; it shows the others without ringing
- *     chat    its first message about an alert, where only chats exist and that alert woke nobody
+ *     chat    its first message about an alert, where only chats exist and that alert woke nobody; so is a mailbox or a webhook
  *
  * A person's channels share a page: a text and the call that follows it are one. The next text is another.
  */

@@ -1,6 +1,12 @@
 /** The router's model, and the functions that take or return it. */
 export { escalate, hasNextStep } from './escalate.ts';
-export { firstDelayMs, listPages, nextPageAt, reminderAt } from './escalation/clock.ts';
+export {
+  firstDelayMs,
+  listPages,
+  listPageTimes,
+  nextPageAt,
+  reminderAt,
+} from './escalation/clock.ts';
 export { listRechecks } from './escalation/recheck.ts';
 export { forecast, wouldInhibit, type Forecast } from './forecast.ts';
 export { mergeInto, splitOff } from './grouping/regroup.ts';

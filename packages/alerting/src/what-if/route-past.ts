@@ -20,6 +20,8 @@ export interface PastSettings {
   configAt(atMs: number): RoutingConfig;
   /** The rules before their hours are applied. */
   readonly tree: RoutingConfig['tree'];
+  /** Messages to chats were pages at the time, whatever `hasOnlyChats` says of these settings. */
+  readonly hadOnlyChats?: boolean;
 }
 
 /** A message to an inbox, with the events that it was about. */
@@ -73,7 +75,7 @@ export function* routePast<Event extends PastEvent>(
     );
     atMs = Math.max(dueMs, atMs + 1);
   }
-  const countsChats = hasOnlyChats(settings.configAt(untilMs));
+  const countsChats = settings.hadOnlyChats === true || hasOnlyChats(settings.configAt(untilMs));
   return { messages, pages: findPages(messages, { countsChats }) };
 }
 

@@ -4,10 +4,10 @@ import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
 export interface DailySchedule {
   /** How many of the outages keep it. */
   readonly count: number;
-  /** From midnight UTC, when the earliest and the latest of them began. The second may pass the next midnight. */
+  /** From midnight, when the earliest and the latest of them began. The second may pass the next midnight. */
   readonly firstMs: number;
   readonly lastMs: number;
-  /** The window that covers them, with a margin. It also starts from midnight UTC. */
+  /** The window that covers them, with a margin. It also starts from midnight. */
   readonly startMs: number;
   readonly durationMs: number;
 }
@@ -17,7 +17,7 @@ const STEP_MS = 5 * MINUTE_MS;
 const LEAST_DAYS = 4;
 const LEAST_SHARE = 2 / 3;
 
-/** Null unless two thirds of the outages began within twenty minutes of the day, on at least four days. */
+/** Null unless two thirds of the outages began within twenty minutes of the day, on at least four days. The times are those of one zone's wall clock. */
 export function findDailySchedule(
   outages: readonly { readonly beganAtMs: number; readonly durationMs: number }[],
 ): DailySchedule | null {

@@ -63,7 +63,7 @@ test('where only chats exist, the first message about an alert that woke nobody 
     [9, 'chat', 'opened', 'b'],
     [9, 'text', 'opened', 'b'],
   ];
-  expect(count(sent, true)).toBe('0 chat a, 9 ada b');
+  expect(count(sent, true)).toBe('0 chat a, 0 hook a, 9 ada b');
 });
 
 test('only chats exist until a shared channel wakes people, or a person is paged', () => {

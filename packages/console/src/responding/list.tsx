@@ -1,6 +1,6 @@
 /** The one list of alerts: what it is, who knows, what happens next, and one button. */
 import { route } from '@trustmonitor/client';
-import { ALERTS_CSV, type AlertResource } from '@trustmonitor/protocol';
+import { ALERTS_CSV, CORRECTION_NAMES, type AlertResource } from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
 import { endSilence, unacknowledge } from '../api/actions.ts';
 import { ALERTS_REFRESH } from '../api/alerts.ts';
@@ -150,7 +150,7 @@ function Sections({ alerts, mayWrite }: ListProps & { readonly alerts: readonly 
 }
 
 function Row({ alert, mayWrite }: AlertProps & ListProps) {
-  const { severity, title, target, group, since, resolvedAt } = alert;
+  const { severity, title, target, group, since, resolvedAt, markedAs } = alert;
   const about = [target?.replace(/^https?:\/\/|\/$/g, ''), group, describeReason(alert)].filter(
     Boolean,
   );
@@ -161,7 +161,8 @@ function Row({ alert, mayWrite }: AlertProps & ListProps) {
         <h3>
           <Link to={findPage(alert)}>
             <bdi>{title}</bdi>
-          </Link>
+          </Link>{' '}
+          {markedAs && <span className="tag">{capitalised(CORRECTION_NAMES[markedAs])}</span>}
         </h3>
         <p className="muted">
           {about.map((words, i) => (

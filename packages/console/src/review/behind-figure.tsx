@@ -1,6 +1,7 @@
 /** The alerts behind one figure of the review. The address names the figure, so that Back from an alert returns to them. */
 import { route } from '@trustmonitor/client';
 import {
+  CORRECTION_NAMES,
   formatSpan,
   type AlertReview,
   type ReviewFigure,
@@ -20,6 +21,7 @@ export const FIGURE_NAMES: Record<ReviewFigure, string> = {
   pages: 'Pages',
   atNight: 'At night',
   unanswered: 'Ended unanswered',
+  falseAlarms: 'False alarm pages',
   incidents: 'Incidents',
   downMs: 'Downtime',
   answerMs: 'Time to answer',
@@ -120,7 +122,7 @@ function Alerts(asked: Chosen & Pick<AlertReview, 'from' | 'to'>) {
   );
 }
 
-function Alert({ id, record, title, since, resolvedAt, outageMs, pages }: ReviewedAlert) {
+function Alert({ id, record, title, since, resolvedAt, outageMs, markedAs, pages }: ReviewedAlert) {
   const length = resolvedAt && lasted(outageMs ?? Date.parse(resolvedAt) - Date.parse(since));
   return (
     <li>
@@ -129,6 +131,7 @@ function Alert({ id, record, title, since, resolvedAt, outageMs, pages }: Review
       </Link>
       <p>
         <Moment at={since} />, {length === null ? 'still open' : `for ${length}`}
+        {markedAs && `, marked as ${CORRECTION_NAMES[markedAs]}`}
       </p>
       {pages.map(({ at, to, isAtNight, answerMs }, i) => (
         <p key={i} className="muted">

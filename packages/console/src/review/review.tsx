@@ -68,7 +68,7 @@ export function ReviewPage() {
 }
 
 function Totals({ review }: ReviewProps) {
-  const { pages, atNight, atNightBy, answerMs, unanswered } = review;
+  const { pages, atNight, atNightBy, answerMs, unanswered, falseAlarms = 0 } = review;
   const others = atNight - atNightBy.reduce((sum, one) => sum + one.pages, 0);
   const answer = answerMs === null ? null : formatSpan(answerMs);
   return (
@@ -92,6 +92,14 @@ function Totals({ review }: ReviewProps) {
       <Figure name="Ended unanswered" value={<OpenFigure figure="unanswered" value={unanswered} />}>
         not acknowledged
       </Figure>
+      {falseAlarms > 0 && (
+        <Figure
+          name="False alarm pages"
+          value={<OpenFigure figure="falseAlarms" value={falseAlarms} />}
+        >
+          marked afterwards
+        </Figure>
+      )}
     </dl>
   );
 }

@@ -73,7 +73,7 @@ function sortRows(rows: readonly ReviewRow[], column: Column, isDescending: bool
   const sign = isDescending ? -1 : 1;
   return rows.toSorted((a, b) => {
     if (column === 'name') return sign * a.name.localeCompare(b.name);
-    const [first, second] = [a[column], b[column]];
+    const [first, second] = [a[column] ?? null, b[column] ?? null];
     if (first === null || second === null) return Number(first === null) - Number(second === null);
     return sign * (first - second);
   });
@@ -112,7 +112,7 @@ function Row({ by, row }: Pick<TableProps, 'by'> & { readonly row: ReviewRow }) 
 }
 
 function showFigure(row: ReviewRow, figure: ReviewFigure): number | string | null {
-  const value = row[figure];
+  const value = row[figure] ?? null;
   if (value === null || (figure === 'downMs' && value === 0)) return null;
   return figure === 'downMs' || figure === 'answerMs' ? formatSpan(value) : value;
 }

@@ -11,6 +11,7 @@ import { Dialog } from '../parts/dialog.tsx';
 import { Field } from '../parts/field.tsx';
 import { ActionForm, Cancel } from '../parts/form.tsx';
 import { useSettled } from '../parts/settled.ts';
+import { OWN_ZONE } from '../recipients/times.ts';
 import { useMay } from '../session.tsx';
 import { ReplayResult } from './result.tsx';
 
@@ -26,7 +27,11 @@ export function TuneDialog({ id, name, onClose }: Props) {
   const [typed, setTyped] = useState<string | null>(null);
   const wanted = typed?.trim() ?? '';
   const after = useSettled(wanted);
-  const path = route('/v1/monitors/{id}/tuning', { id, after: after || undefined });
+  const path = route('/v1/monitors/{id}/tuning', {
+    id,
+    after: after || undefined,
+    timezone: OWN_ZONE,
+  });
   const read = useResource(path, { isCached: false });
   const tuning = useLastSeen(read);
   const monitor = useResource(route('/v1/monitors/{id}', { id })).data;
@@ -55,7 +60,7 @@ export function TuneDialog({ id, name, onClose }: Props) {
         {tuning !== null && (
           <Field
             label="Page when it has failed for"
-            hint={`Now ${formatDuration(tuning.presentMs)}. ${tuning.replay.timeToPage ?? ''}`}
+            hint={describeValues(tuning)}
             placeholder="such as 90s"
             value={typed ?? (afterMs === null ? '' : formatDuration(afterMs))}
             onValue={setTyped}
@@ -83,6 +88,12 @@ export function TuneDialog({ id, name, onClose }: Props) {
       </ActionForm>
     </Dialog>
   );
+}
+
+function describeValues({ presentMs, afterMs, replay: { timeToPage } }: Tuning): string {
+  const present = `It is ${formatDuration(presentMs)} now.`;
+  if (afterMs === null || timeToPage === undefined) return present;
+  return `${present} With ${formatDuration(afterMs)}, ${timeToPage.replace(/^A/, 'a')}`;
 }
 
 function Proof({ tuning }: { readonly tuning: Tuning }) {

@@ -9,6 +9,9 @@ const FIGURES = {
   unanswered: Type.With(Count, {
     description: 'Pages whose alerts ended without an acknowledgement after the page.',
   }),
+  falseAlarms: Type.Optional(
+    Type.With(Count, { description: 'Pages whose outages are all marked as false alarms.' }),
+  ),
   answerMs: Nullable(
     Type.With(Count, { description: 'The median time from a first page to its acknowledgement.' }),
   ),
@@ -24,7 +27,8 @@ export const ReviewRow = Strict({
   timezone: Nullable(Type.String({ description: 'The zone of a recipient’s night.' })),
   ...FIGURES,
   incidents: Type.With(Count, {
-    description: 'Those confirmed in the period; for a recipient, those that paged them.',
+    description:
+      'Those confirmed in the period; for a recipient, those that paged them. A false alarm is none.',
   }),
   downMs: Type.With(Count, {
     description: 'As in the monitor’s uptime; for a recipient, the length of their incidents.',
@@ -53,6 +57,7 @@ export const ReviewFigure = Type.Enum([
   'pages',
   'atNight',
   'unanswered',
+  'falseAlarms',
   'answerMs',
   'incidents',
   'downMs',
@@ -67,6 +72,7 @@ export const ReviewedAlert = Strict({
   since: Timestamp,
   resolvedAt: Nullable(Timestamp),
   outageMs: Type.Optional(Count),
+  markedAs: AlertResource.properties.markedAs,
   pages: Type.Array(
     Strict({
       at: Timestamp,

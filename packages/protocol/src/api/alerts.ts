@@ -47,6 +47,11 @@ export const AlertResource = Strict({
   outageMs: Type.Optional(
     Type.Number({ description: 'In the list of resolved alerts: the length of its outage.' }),
   ),
+  markedAs: Type.Optional(
+    Type.Enum(['false_alarm', 'planned_work'], {
+      description: 'In the list of resolved alerts: the correction of its outage.',
+    }),
+  ),
   acknowledged: Nullable(
     Strict({
       by: Type.String(),

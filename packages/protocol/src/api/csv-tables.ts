@@ -65,6 +65,7 @@ export const ALERTS_CSV: CsvColumns<AlertResource> = {
   'who knew': ({ whoKnows }) => whoKnows.text,
   'acknowledged (UTC)': ({ acknowledged }) => time(acknowledged?.at),
   alert: ({ id }) => id,
+  'marked as': ({ markedAs }) => markedAs,
 };
 
 export const UPTIME_CSV: CsvColumns<MonitorUptime> = {
@@ -91,6 +92,7 @@ export const REVIEW_CSV: CsvColumns<ReviewRow> = {
   'median time to answer (s)': ({ answerMs }) => (answerMs === null ? null : seconds(answerMs)),
   'time zone': ({ timezone }) => timezone,
   id: ({ id }) => id,
+  'false alarm pages': ({ falseAlarms }) => falseAlarms,
 };
 
 export const AUDIT_CSV: CsvColumns<AuditResource> = {

@@ -2,6 +2,7 @@
 import { route } from '@trustmonitor/client';
 import {
   ALERTS_CSV,
+  CORRECTION_NAMES,
   AlertDetail,
   AlertResource,
   Escalated,
@@ -134,8 +135,9 @@ async function findOpenAlert(
   });
 }
 
-function describeState({ state, needsAnswer }: AlertResource) {
-  if (state === 'resolved') return { text: state, colour: 'green' } as const;
+function describeState({ state, needsAnswer, markedAs }: AlertResource) {
+  const text = markedAs === undefined ? state : `${state}: ${CORRECTION_NAMES[markedAs]}`;
+  if (state === 'resolved') return { text, colour: 'green' } as const;
   return { text: state, colour: needsAnswer ? 'red' : 'yellow' } as const;
 }
 

@@ -54,6 +54,7 @@ const listColumns = ({ by }: AlertReview): Column<ReviewRow>[] => [
   figure('PAGES', ({ pages }) => pages),
   figure('AT NIGHT', ({ atNight }) => atNight),
   figure('UNANSWERED', ({ unanswered }) => unanswered),
+  figure('FALSE ALARM PAGES', ({ falseAlarms }) => falseAlarms ?? ''),
   figure('INCIDENTS', ({ incidents }) => incidents),
   figure('DOWNTIME', ({ downMs }) => (downMs === 0 ? '' : formatSpan(downMs))),
   figure('TIME TO ANSWER', ({ answerMs }) => (answerMs === null ? '' : formatSpan(answerMs))),

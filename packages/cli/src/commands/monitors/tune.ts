@@ -19,7 +19,8 @@ export function tuneCommand(context: Context): Command {
       const { terminal, settings } = context;
       const api = await connectApi(options, settings);
       const path = route('/v1/monitors/{id}/tuning', { id });
-      const tuning = await api.get(path, Tuning, { after: options.after });
+      const timezone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+      const tuning = await api.get(path, Tuning, { after: options.after, timezone });
       if (options.json === true) terminal.json(tuning);
       else {
         const own = { id, command: settings.commandName, tuning };

@@ -4,6 +4,7 @@ import {
   isFiring,
   isListener,
   isPending,
+  listPageTimes,
   nextPageAt,
   receiversOf,
   reminderAt,
@@ -111,8 +112,11 @@ export function tellWhatIsNext({ alert, members, hold }: Line, reader: Reader): 
 function listPlanned({ state }: Alert) {
   if (state === null) return [];
   return receiversOf(state).flatMap((receiver) => {
-    const atMs = receiver.hold === null ? reminderAt(state, receiver) : receiver.hold.untilMs;
-    if (atMs === null || receiver.isUnrouted === true) return [];
+    const dueMs = receiver.hold === null ? reminderAt(state, receiver) : receiver.hold.untilMs;
+    if (dueMs === null || receiver.isUnrouted === true) return [];
+    // A later step still waits for its delay when the hold ends.
+    const [stepMs = dueMs] = isPending(receiver) ? listPageTimes(state, receiver, dueMs) : [];
+    const atMs = receiver.hold?.kind === 'escalation' ? dueMs : Math.max(dueMs, stepMs);
     return {
       channel: receiver.channel,
       atMs,

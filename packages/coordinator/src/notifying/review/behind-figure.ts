@@ -76,6 +76,7 @@ export async function showBehind(
     const endMs = outage ? outage.endedAtMs : (alert?.resolvedAtMs ?? null);
     const sinceMs =
       outage?.beganAtMs ?? (raised ? Date.parse(raised.message.since) : pages[0]?.atMs);
+    const markedAs = outage?.corrections?.at(-1)?.kind;
     return {
       id,
       record: outage ? 'incident' : raised && hasWarning(raised.message) ? 'warning' : null,
@@ -83,6 +84,7 @@ export async function showBehind(
       since: formatTimestamp(sinceMs ?? nowMs),
       resolvedAt: endMs === null ? null : formatTimestamp(endMs),
       ...(outage && { outageMs: Math.round(measureOutage(outage, nowMs)) }),
+      ...(markedAs && { markedAs }),
       pages: pages.map((page) => ({
         at: formatTimestamp(page.atMs),
         to: page.recipient.name,

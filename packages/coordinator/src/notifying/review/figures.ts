@@ -40,7 +40,7 @@ export function narrow(
 export class Figures {
   /** The incidents that the pages are about. */
   readonly incidents = new Set<PagedAlert>();
-  readonly #counts = { pages: 0, atNight: 0, unanswered: 0 };
+  readonly #counts = { pages: 0, atNight: 0, unanswered: 0, falseAlarms: 0 };
   /** By acknowledgement: the time since the first page that it answers. Reminders would make answers look quick. */
   readonly #answersMs = new Map<string, number>();
 
@@ -55,18 +55,21 @@ export class Figures {
     this.#counts.pages += 1;
     this.#counts.atNight += Number(atNight);
     this.#counts.unanswered += Number(unanswered);
+    const falseAlarms = page.alerts.every(({ isFalseAlarm }) => isFalseAlarm);
+    this.#counts.falseAlarms += Number(falseAlarms);
     const isOutage = incidents.length > 0;
     return {
       pages: true,
       atNight,
       unanswered,
+      falseAlarms,
       answerMs: isFirst,
       incidents: isOutage,
       downMs: isOutage,
     };
   }
 
-  read(): Pick<ReviewRow, 'pages' | 'atNight' | 'unanswered' | 'answerMs'> {
+  read(): Pick<ReviewRow, 'pages' | 'atNight' | 'unanswered' | 'falseAlarms' | 'answerMs'> {
     const timesMs = [...this.#answersMs.values()];
     return { ...this.#counts, answerMs: timesMs.length === 0 ? null : Math.round(median(timesMs)) };
   }

@@ -143,11 +143,22 @@ export async function selectReviewedMonitors(db: Queryable): Promise<ReviewedMon
   return rows;
 }
 
-/** By monitor: how many were confirmed in the period. A monitor whose incident only lasts into it has 0. */
+/** SQL: the incidents whose latest correction marks them as a false alarm. */
+const FALSE_ALARMS = `select incident as id
+  from (select distinct on (incident) incident, kind from incident_correction order by incident, at desc) as latest
+ where kind = 'false_alarm'`;
+
+export async function selectFalseAlarms(db: Queryable): Promise<Set<Uuid7>> {
+  const { rows } = await db.query<{ id: Uuid7 }>(FALSE_ALARMS);
+  return new Set(rows.map(({ id }) => id));
+}
+
+/** By monitor: how many were confirmed in the period, false alarms aside. A monitor whose incident only lasts into it has 0. */
 export async function countIncidents(db: Queryable, { fromMs, toMs }: Span) {
   const { rows } = await db.query<{ monitor: string; count: number }>(
     `select monitor, count(*) filter (where opened_at >= $1)::int as count from incident
-      where opened_at < $2 and (resolved_at is null or resolved_at > $1) group by monitor`,
+      where opened_at < $2 and (resolved_at is null or resolved_at > $1) and id not in (${FALSE_ALARMS})
+      group by monitor`,
     [new Date(fromMs), new Date(toMs)],
   );
   return new Map(rows.map(({ monitor, count }) => [monitor, count]));
@@ -162,7 +173,7 @@ export async function selectIncidentIds(
 ): Promise<Uuid7[]> {
   const { rows } = await db.query<{ id: Uuid7 }>(
     `select id from incident
-      where monitor = any($1::text[]) and opened_at < $3
+      where monitor = any($1::text[]) and opened_at < $3 and id not in (${FALSE_ALARMS})
         and (opened_at >= $2 or $4 and (resolved_at is null or resolved_at > $2))`,
     [monitors, new Date(fromMs), new Date(toMs), isLasting],
   );

@@ -139,7 +139,7 @@ function listNotes(
   return [
     keptDays !== null && (fromMs < toMs ? begins : `${kept}, and this period is older.`),
     countsChats &&
-      'While no channel wakes anybody, a chat’s first message about an alert counts as a page.',
+      'While no channel wakes anybody, an alert’s first message to a chat, mailbox or webhook counts as a page.',
     lost > 0 && `Not counted: ${count(lost)} that could not be delivered.`,
     unknown > 0 && `Not counted: ${count(unknown)} to deleted channels of unknown type.`,
   ].filter((note) => note !== false);

@@ -18,6 +18,7 @@ import { isAcknowledgeable } from '../../messages/message.ts';
 import { buildStory } from '../../messages/story.ts';
 import { loadRecipients, type Party, type Recipients } from './recipients.ts';
 import {
+  selectFalseAlarms,
   selectOutcomes,
   selectReviewedMonitors,
   streamSent,
@@ -35,7 +36,9 @@ export interface Asked extends Span {
 
 export interface PagedAlert extends Pick<Outcome, 'id' | 'resolvedAtMs' | 'acksMs'> {
   readonly subject: Party;
+  /** A false alarm is none. */
   readonly isIncident: boolean;
+  readonly isFalseAlarm: boolean;
   /** It has ended, and somebody could have acknowledged it. */
   readonly isOver: boolean;
 }
@@ -172,6 +175,7 @@ async function loadAlerts(
   }
 
   const memberships = new Map(all.map(({ id, teams }) => [id, teams]));
+  const falseAlarms = await selectFalseAlarms(db);
   const alerts = new Map<string, PagedAlert>();
   await mapInSlices(parts, ([named, part]) => {
     const id = becameIds.get(named) ?? named;
@@ -182,7 +186,8 @@ async function loadAlerts(
       resolvedAtMs,
       acksMs,
       subject: findSubject(facts, part, parties),
-      isIncident: facts.kind === 'incident',
+      isIncident: facts.kind === 'incident' && !falseAlarms.has(id),
+      isFalseAlarm: falseAlarms.has(id),
       isOver: resolvedAtMs !== null && facts.isOneOff !== true,
     };
     alerts.set(id, alert).set(named, alert);

@@ -8,22 +8,26 @@ import { ownRoutes, settleMsOf } from '../../messages/facts.ts';
 import { calleesIn, calleesOf } from '../../recipients/on-call/callees.ts';
 import { muteDuring } from '../routing/config.ts';
 import type { MonitorEdit } from './edits.ts';
-import { selectPastSilences } from './past-table.ts';
+import { hasPagedChats, selectPastSilences } from './past-table.ts';
 
-export type Holds = Pick<RoutingConfig, 'silences' | 'mutesOf'>;
+/** What comes from the past, and not from today's settings. */
+export type Holds = Pick<RoutingConfig, 'silences' | 'mutesOf'> & {
+  readonly hadOnlyChats: boolean;
+};
 export type Subjects = RoutingConfig['subjects'];
 
 export async function readHolds(db: Queryable, sinceMs: number): Promise<Holds> {
   return {
     silences: await selectPastSilences(db, sinceMs),
     mutesOf: muteDuring(await windowsSince(db, sinceMs)),
+    hadOnlyChats: await hasPagedChats(db, sinceMs),
   };
 }
 
 export function buildPastSettings(
   settings: Settings,
   subjects: Subjects,
-  holds: Holds,
+  { hadOnlyChats, ...holds }: Holds,
 ): PastSettings {
   const own = [...subjects.values()].flatMap(({ alerts }) => calleesOf(alerts));
   const names = [
@@ -33,6 +37,7 @@ export function buildPastSettings(
   const byMinute = new Map<number, RoutingConfig>();
   return {
     tree: settings.tree,
+    hadOnlyChats,
     configAt(atMs) {
       const minuteMs = atMs - (atMs % MINUTE_MS);
       const config = byMinute.get(minuteMs) ?? {

@@ -97,6 +97,15 @@ export async function selectSent(
   return rows;
 }
 
+/** Whether a message to a chat was recorded as a page. */
+export async function hasPagedChats(db: Queryable, sinceMs: number): Promise<boolean> {
+  const { rowCount } = await db.query(
+    `select from outbox where id >= uuid7_floor($1) and owed ->> 'to' = 'chat' limit 1`,
+    [new Date(sinceMs)],
+  );
+  return rowCount === 1;
+}
+
 /** Each silence for the time that it was in force. */
 export async function selectPastSilences(db: Queryable, sinceMs: number): Promise<Silence[]> {
   const { rows } = await db.query<

@@ -111,9 +111,7 @@ export async function readPast(
   const subjects: Subjects = new Map(
     [...stored].map(([key, one]) => [key, { ...one, life: 'watched' }]),
   );
-  const channels = listPagedChannels(
-    buildPastSettings(settings, subjects, holds).configAt(asked.toMs),
-  );
+  const channels = listPagedChannels(buildPastSettings(settings, subjects, holds), asked.toMs);
   const sinceMs = all[0]?.failedAt ?? asked.toMs;
   return {
     period: { ...asked, fromMs },

@@ -2,8 +2,8 @@
 import {
   hasOnlyChats,
   readInbox,
+  type PastSettings,
   type RoutedPast,
-  type RoutingConfig,
 } from '@trustmonitor/alerting';
 import type { PastAlert } from './cases.ts';
 import type { SentRow } from './past-table.ts';
@@ -12,8 +12,9 @@ import type { SentRow } from './past-table.ts';
 export const ASKING_STEPS: readonly string[] = ['opened', 'escalated', 'reminder'];
 
 /** The channels whose messages can be pages. */
-export function listPagedChannels(config: RoutingConfig): string[] {
-  const countsChats = hasOnlyChats(config);
+export function listPagedChannels(settings: PastSettings, atMs: number): string[] {
+  const config = settings.configAt(atMs);
+  const countsChats = settings.hadOnlyChats === true || hasOnlyChats(config);
   return [...config.channels].flatMap(([channel, facts]) => {
     const kind = readInbox(channel, facts)?.kind;
     return kind === undefined || (kind === 'chat' && !countsChats) ? [] : channel;

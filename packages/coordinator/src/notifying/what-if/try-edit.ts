@@ -98,7 +98,7 @@ export async function replayPast(
     reroute !== null ||
     (ids.has(monitor ?? '') && real.every(({ facts }) => facts.kind === 'incident'));
   const found = await findCases(past, searched, budget.take(0.65));
-  const channels = listPagedChannels(routings.before.configAt(nowMs));
+  const channels = listPagedChannels(routings.before, nowMs);
   const tallies: Tally[] = [];
   let { fromMs } = found;
   for (const part of listParts(found.cases, fromMs, nowMs)) {

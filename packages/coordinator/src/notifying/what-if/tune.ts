@@ -1,5 +1,5 @@
 /** Finds the least `confirm.after` that would have made a monitor quieter. It changes nothing. */
-import { findDailySchedule } from '@trustmonitor/alerting';
+import { findDailySchedule, wallTimeOf } from '@trustmonitor/alerting';
 import {
   checkKindOf,
   DAY_MS,
@@ -22,11 +22,11 @@ const CANDIDATES_MS = [15, 30, 45, 60, 90, 120, 180, 300].map((seconds) => secon
 /** An outage that lasts longer is no blip, whenever it begins. */
 const SHORT_MS = 30 * MINUTE_MS;
 
-/** `askedMs`: the one value to try. */
+/** `askedMs`: the one value to try. `timezone`: the reader's, for a maintenance window. */
 export async function tuneMonitor(
   db: Queryable,
   stored: StoredMonitor,
-  askedMs: number | null,
+  { askedMs, timezone }: { readonly askedMs: number | null; readonly timezone: string },
   scope: ReplayScope,
 ): Promise<Tuning> {
   const presentMs = stored.definition.policy.confirmAfterMs;
@@ -40,7 +40,7 @@ export async function tuneMonitor(
     presentMs,
     afterMs,
     replay: { ...replay, ...(afterMs !== null && describeConfirmation([editTo(stored, afterMs)])) },
-    maintenance: suggestWindow(replay),
+    maintenance: suggestWindow(replay, timezone),
     owner: stored.owner,
     yaml:
       afterMs === null
@@ -96,13 +96,21 @@ function keepRounds(past: Past): Past {
   };
 }
 
-function suggestWindow({ outages }: Replay): Tuning['maintenance'] {
-  const short = outages
-    .filter(({ incident, durationMs }) => incident !== null && durationMs <= SHORT_MS)
-    .map(({ beganAt, durationMs }) => ({ beganAtMs: Date.parse(beganAt), durationMs }));
-  const schedule = findDailySchedule(short);
-  if (schedule === null) return null;
-  const { count, firstMs, lastMs, startMs, durationMs } = schedule;
+/** In the reader's time zone, unless UTC fits better, as for a job that does not follow a change of the clocks. */
+export function suggestWindow({ outages }: Pick<Replay, 'outages'>, ownZone: string) {
+  const short = outages.filter((one) => one.incident !== null && one.durationMs <= SHORT_MS);
+  const [schedule] = [ownZone, 'UTC']
+    .flatMap((timezone) => {
+      const times = short.map(({ beganAt, durationMs }) => {
+        const atMs = Date.parse(beganAt);
+        return { beganAtMs: wallTimeOf(atMs, timezone) + (atMs % MINUTE_MS), durationMs };
+      });
+      const found = findDailySchedule(times);
+      return found === null ? [] : { ...found, timezone };
+    })
+    .toSorted((a, b) => b.count - a.count);
+  if (schedule === undefined) return null;
+  const { count, firstMs, lastMs, startMs, durationMs, timezone } = schedule;
   const clock = (ms: number): string => formatTimestamp(ms % DAY_MS).slice(11, 16);
   const [hour, minute] = clock(startMs).split(':').map(Number);
   const some = count === outages.length ? `All ${count}` : `${count} of ${outages.length}`;
@@ -112,8 +120,8 @@ function suggestWindow({ outages }: Replay): Tuning['maintenance'] {
     'Daily maintenance',
   ];
   return {
-    summary: `${some} outages began between ${clock(firstMs)} and ${clock(lastMs + MINUTE_MS)} UTC.`,
-    window: { cron, duration, timezone: 'UTC', reason },
-    yaml: `maintenance:\n  - cron: '${cron}'\n    duration: ${duration}\n    timezone: UTC\n    reason: ${reason}\n`,
+    summary: `${some} outages began between ${clock(firstMs)} and ${clock(lastMs + MINUTE_MS)} ${timezone}.`,
+    window: { cron, duration, timezone, reason },
+    yaml: `maintenance:\n  - cron: '${cron}'\n    duration: ${duration}\n    timezone: ${timezone}\n    reason: ${reason}\n`,
   };
 }

@@ -69,9 +69,13 @@ export function describeConfirmation(edits: readonly MonitorEdit[]): Pick<Replay
   return timeToPage === undefined || others.length > 0 ? {} : { timeToPage };
 }
 
-function describePages({ before, least, most }: Tally): string {
+function describePages({ before, least, most, outcomes }: Tally): string {
   const pages = (count: number): string => (count === 0 ? 'no pages' : plural(count, 'page'));
-  if (least === before && most === before) return `${pages(before)}, as before`;
+  if (least === before && most === before) {
+    // One page can be about several outages, and a spared one can let the next page that flapping had held.
+    const isSame = outcomes.every(({ outcome }) => outcome !== 'spared');
+    return `${pages(before)}, ${isSame ? 'as before' : 'as many as before, but not for the same outages'}`;
+  }
   return `${least === most ? pages(most) : `${least} to ${most} pages`} instead of ${before}`;
 }
 

@@ -93,6 +93,15 @@ test('a silence that begins after the page puts off the next step', async () => 
   });
 });
 
+test('an alert that is held from its start names only its first step as next', async () => {
+  await network.watch('cache');
+  const end = new Date(Date.now() + 7_200_000).toISOString();
+  const silence = { match: { monitors: ['cache'] }, until: end, reason: 'cold' };
+  await callOk(api, 'POST', '/v1/silences', silence);
+  await network.trigger('cache', 'down');
+  await expectLine('cache', { next: { text: 'Notifies first', at: end } });
+});
+
 test('a lost spare can wait', async () => {
   for (const id of ['web-1', 'web-2']) await network.watch(id);
   await callOk(api, 'PUT', '/v1/monitors/site', {

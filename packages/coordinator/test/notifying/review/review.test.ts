@@ -1,8 +1,11 @@
 /** The review, from real outages and the messages that really arrived. */
 import {
+  ALERTS_CSV,
   DAY_MS,
   HOUR_MS,
+  formatCsvTable,
   formatTimestamp,
+  type AlertResource,
   type AlertReview,
   type ReviewedAlert,
   type UserResource,
@@ -195,6 +198,23 @@ test('answers as CSV, in which names stay text', async () => {
   const { text } = await api.call('GET', `/v1/alert-review?${query}`);
   expect(text).toMatch(/name,kind,pages,at night,.*\r\nShop,deleted monitor,3,2,1,2,/);
   expect(text).toContain("\r\n'=Wiki,monitor,1,");
+});
+
+test('a false alarm is marked among past alerts, and its pages count as noise', async () => {
+  const id = (await listBehind('subject=monitor:wiki'))[0]!.id;
+  const mark = (kind: string | null) =>
+    callOk(api, 'POST', `/v1/incidents/${id}/corrections`, { kind, reason: 'mistyped URL' });
+  const readRow = async () => (await read()).data.find(({ monitor }) => monitor === 'wiki');
+  const readPast = async () =>
+    (await api.get<List<AlertResource>>('/v1/alerts?state=resolved&monitor=wiki')).data;
+  await mark('false_alarm');
+  expect(await readRow()).toMatchObject({ pages: 1, falseAlarms: 1, incidents: 0, downMs: 0 });
+  expect(await listBehind('figure=falseAlarms')).toMatchObject([{ id, markedAs: 'false_alarm' }]);
+  expect(await listBehind('figure=incidents&subject=monitor:wiki')).toEqual([]);
+  expect(formatCsvTable(ALERTS_CSV, await readPast())).toContain(`${id},false_alarm\r\n`);
+  await mark(null);
+  expect(await readRow()).toMatchObject({ falseAlarms: 0, incidents: 1 });
+  expect((await readPast())[0]).not.toHaveProperty('markedAs');
 });
 
 test('a period beyond what is kept says so, and a wrong one is refused', async () => {

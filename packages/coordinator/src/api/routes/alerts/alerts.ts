@@ -22,7 +22,7 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { BY_UUID, TimeRange, paginate, requireOrder } from '../../http/pagination.ts';
 import { ANSWERING, Answers, ESCALATE_SUMMARY, openAlertStores } from '../answer-alerts.ts';
-import { withOutageLengths } from './outage-lengths.ts';
+import { withOutages } from './outages.ts';
 import { findRecord, loadAlertDetail, loadAlertPage } from './show.ts';
 
 const READING = { ...ANSWERING, scope: 'incidents:read' } as const;
@@ -57,7 +57,7 @@ export function alertRoutes(app: Router, context: ApiContext): void {
       const stores = openAlertStores(context);
       if (state === 'resolved')
         return loadAlertPage(stores.stored, query).then((page) =>
-          withOutageLengths(context.database, page, query.atMs),
+          withOutages(context.database, page, query.atMs),
         );
       if (stores.memory.isRouting) return loadAlertPage(stores.memory, query);
       return inEitherStore(stores, [], (store) => loadAlertPage(store, query));

@@ -5,6 +5,8 @@ import {
   ReplayInput,
   Slug,
   Strict,
+  Timezone,
+  requireTimezone,
   Tuning,
   Nullable,
   type MonitorInput,
@@ -70,14 +72,19 @@ export function replayRoutes(app: Router, context: ApiContext): void {
       after: Type.Optional(
         Type.String({ maxLength: 32, description: 'Try this value instead, such as `90s`.' }),
       ),
+      timezone: Type.Optional(
+        Type.With(Timezone, { description: 'For the maintenance window. Default: UTC.' }),
+      ),
     }),
     response: { 200: Tuning },
     handler: async (request) => {
-      const { after } = request.query;
+      const { after, timezone = 'UTC' } = request.query;
+      requireTimezone(timezone, '/timezone');
       const stored = await findMonitor(request.params.id, request, context);
       const afterMs = after === undefined ? null : parseDuration(after, '/after');
       if (afterMs !== null && afterMs > DAY_MS) throw badField('/after', 'must be at most 1d');
-      return tuneMonitor(database, stored, afterMs, describeScope(request, context, TUNING_MS));
+      const scope = describeScope(request, context, TUNING_MS);
+      return tuneMonitor(database, stored, { askedMs: afterMs, timezone }, scope);
     },
   });
 }
