@@ -106,6 +106,7 @@ export * from './values/uuid7.ts';
 export * from './votes/verdict.ts';
 export { fieldWords, valueWords } from './api/field-words.ts';
 export {
+  AUDIT_CSV,
   describeActor,
   describeAuditEntry,
   matchAuditEntries,

@@ -2,7 +2,7 @@
 import { normalizeText } from '../values/normalize.ts';
 import { listAuditDetails } from './audit-details.ts';
 import type { AuditResource } from './audit.ts';
-import { RESOURCE_KINDS } from './resource-kinds.ts';
+import { formatCsvTime, type CsvColumns } from './csv.ts';
 
 export interface AuditWords {
   /** `Ana (ana@example.com)`, `token ci #3f2a9c` or `TrustMonitor`. */
@@ -69,6 +69,17 @@ export function describeAuditEntry(entry: AuditResource): AuditWords {
   };
 }
 
+export const AUDIT_CSV: CsvColumns<AuditResource> = {
+  'time (UTC)': ({ at }) => formatCsvTime(at),
+  who: (entry) => describeAuditEntry(entry).who,
+  action: (entry) => describeAuditEntry(entry).action,
+  target: (entry) => describeAuditEntry(entry).target,
+  details: (entry) => describeAuditEntry(entry).details.join('; '),
+  address: ({ address }) => address,
+  'target id': ({ subject }) => subject,
+  entry: ({ id }) => id,
+};
+
 /** Tokens can share a name, so the end of the id follows it. `name-audit-subject.sql` writes the same. */
 export const nameToken = ({ name, id }: { readonly name: string; readonly id: string }): string =>
   `${name} #${id.slice(-6)}`;
@@ -103,9 +114,7 @@ function describeTarget({ action, subject, subjectName, detail }: AuditResource)
   if (SINGLE.test(action)) return '';
   if (action === 'keyring.published') return `version ${subject}`;
   const name = subjectName === undefined || subjectName === '' ? subject : subjectName;
-  const moved =
-    action === 'team.moved' && RESOURCE_KINDS.find((one) => one.name === detail['kind']);
-  return moved ? `${moved.singular} ${name}` : name;
+  return action === 'team.moved' ? `${String(detail['kind']).replace('_', ' ')} ${name}` : name;
 }
 
 const fold = (text: string): string =>

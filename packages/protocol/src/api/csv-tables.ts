@@ -1,10 +1,8 @@
 /** The columns of each list as CSV. The API, the command line and the console write the same files. */
-import type { CsvColumns } from './csv.ts';
+import { formatCsvTime as time, type CsvColumns } from './csv.ts';
 import { percentOf } from '../values/percent.ts';
 import type { ReviewRow } from './alert-review.ts';
 import type { AlertResource } from './alerts.ts';
-import type { AuditResource } from './audit.ts';
-import { describeAuditEntry } from './audit-words.ts';
 import type { IncidentResource } from './incidents.ts';
 import { outageLength } from './outage-length.ts';
 import type { PastCheck } from './look-back.ts';
@@ -14,9 +12,6 @@ const seconds = (ms: number | undefined): number => Math.round((ms ?? 0) / 1_000
 
 const millis = (us: number | null | undefined): number | null =>
   typeof us === 'number' ? us / 1_000 : null;
-
-/** By default, LibreOffice reads a time as a date only with its `T`, and without its zone. */
-const time = (at: string | null | undefined): string | undefined => at?.slice(0, 19);
 
 export const CHECKS_CSV: CsvColumns<PastCheck> = {
   'time (UTC)': ({ at }) => time(at),
@@ -93,15 +88,4 @@ export const REVIEW_CSV: CsvColumns<ReviewRow> = {
   'time zone': ({ timezone }) => timezone,
   id: ({ id }) => id,
   'false alarm pages': ({ falseAlarms }) => falseAlarms,
-};
-
-export const AUDIT_CSV: CsvColumns<AuditResource> = {
-  'time (UTC)': ({ at }) => time(at),
-  who: (entry) => describeAuditEntry(entry).who,
-  action: (entry) => describeAuditEntry(entry).action,
-  target: (entry) => describeAuditEntry(entry).target,
-  details: (entry) => describeAuditEntry(entry).details.join('; '),
-  address: ({ address }) => address,
-  'target id': ({ subject }) => subject,
-  entry: ({ id }) => id,
 };

@@ -1,8 +1,14 @@
-/** Walks every route that deletes, revokes or ends something. A new one fails here until it has a sample and a review. */
-import { ASK_FIRST, CONFIRM_GAPS } from '@trustmonitor/protocol';
+/** Walks every route that deletes, revokes or ends something. A new one fails here until it has a sample, a review and a readable record. */
+import {
+  ASK_FIRST,
+  CONFIRM_GAPS,
+  describeAuditEntry,
+  type AuditResource,
+} from '@trustmonitor/protocol';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { ACT_AGENTS, actSamples } from '../../support/act-samples.ts';
+import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { readDocument } from '../../support/openapi-document.ts';
 
@@ -39,6 +45,24 @@ const samples = await actSamples(network);
 
 const countChanges = () => sql.count('audit', "actor <> 'system'");
 
+const readHistory = async (query: Record<string, string>) =>
+  (await api.get<List<AuditResource>>(`/v1/audit?${new URLSearchParams(query)}`)).data;
+
+/** Of the newest `count` entries, none shows an id for its target, and one names the thing and is found by its words. */
+async function expectReadableRecord(count: number, names: string): Promise<void> {
+  const entries = (await readHistory({})).filter(({ actor }) => actor !== 'system');
+  const records = entries.slice(0, count).map((entry) => {
+    const { who, action, target, details } = describeAuditEntry(entry);
+    expect(entry.actorKind).toMatch(/^(?:person|token)$/);
+    expect(`${action} ${target}`).not.toMatch(/[\da-f]{8}-[\da-f]{4}-|undefined/);
+    return { id: entry.id, who, words: [action, target, ...details].join(' ') };
+  });
+  const named = records.find(({ words }) => words.toLowerCase().includes(names.toLowerCase()));
+  expect(named, `${names} in ${JSON.stringify(records)}`).toBeDefined();
+  const found = await readHistory({ q: `${named!.who} ${named!.words}`.slice(0, 200) });
+  expect(found.map(({ id }) => id)).toContain(named!.id);
+}
+
 test('every route that takes something away has a sample', () => {
   expect([...Object.keys(samples), ...Object.keys(HARMLESS)].toSorted()).toEqual(acts.toSorted());
 });
@@ -63,5 +87,5 @@ test.each(Object.keys(samples))('%s is reviewed first, which changes nothing', a
   // An action that finds nothing left to do is refused, or leaves no record.
   const done = await send(CONFIRM_GAPS);
   expect(done.status, done.text).toBeLessThan(300);
-  expect(await countChanges()).toBeGreaterThan(before);
+  await expectReadableRecord((await countChanges()) - before, names);
 });
