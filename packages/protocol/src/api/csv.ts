@@ -16,7 +16,8 @@ export const formatCsv = (rows: readonly (readonly CsvValue[])[]): string =>
   rows.map((row) => `${row.map(formatField).join(',')}\r\n`).join('');
 
 /** By default, LibreOffice reads a time as a date only with its `T`, and without its zone. */
-export const formatCsvTime = (at: string | null | undefined): string | undefined => at?.slice(0, 19);
+export const formatCsvTime = (at: string | null | undefined): string | undefined =>
+  at?.slice(0, 19);
 
 /** A whole file, with a header. */
 export function formatCsvTable<Row>(columns: CsvColumns<Row>, rows: readonly Row[]): string {

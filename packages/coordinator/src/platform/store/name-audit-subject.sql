@@ -40,7 +40,7 @@ begin
   elsif noun = 'ban' then
     return regexp_replace(facts ->> 'subject', '^address:', '');
   elsif noun = 'traffic_ban' then
-    return coalesce(facts ->> 'client', (select client from traffic_ban where id = target_id));
+    return coalesce((select concat_ws(' on ', client, service) from traffic_ban where id = target_id), facts ->> 'client');
   elsif noun = 'join_token' then
     return (select format('%s for %s', target, subject) from audit
              where action = 'agent.invited' and detail ->> 'id' = target order by id desc limit 1);
