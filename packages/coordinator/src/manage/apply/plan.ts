@@ -66,7 +66,7 @@ import { assignClients, listImplied, noteLeftOut } from './assign-clients.ts';
 import { foreseeEmptyLimits, foreseeGaps, foreseePaging, type Planned } from './foresee.ts';
 import { foreseeLargeSlas } from './large-slas.ts';
 import { foreseePageFaults } from './page-notes.ts';
-import { replayPlan } from './replay-plan.ts';
+import { replayPlan, noteConfirmation } from './replay-plan.ts';
 import { noteWordings } from './wording-notes.ts';
 
 type By = Applying & Change & Writer & { readonly apiUrl: string };
@@ -205,6 +205,10 @@ export class Plan {
   /** What the file would have done to past pages. `result` is its preview. */
   async replay(db: Queryable, result: PlanResult, days: number): Promise<Replay | null> {
     return replayPlan(db, await this.#describe(), result, days);
+  }
+
+  async noteConfirmation(db: Queryable, result: PlanResult): Promise<string[]> {
+    return noteConfirmation(db, await this.#describe(), result);
   }
 
   async #describe(): Promise<Planned> {

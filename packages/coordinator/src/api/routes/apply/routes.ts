@@ -57,10 +57,11 @@ export function planRoutes(app: Router, context: ApiContext): void {
       const plan = await Plan.prepare(database, withUnsetAsText(request.body), run);
       const result = await plan.preview(database);
       const gaps = showTo(request, await plan.foreseeGaps(database));
-      const foreseen = withPaging(result, gaps, await plan.foreseePaging(database));
-      if (request.query.replay === false) return foreseen;
+      const notes = await plan.foreseePaging(database);
+      if (request.query.replay === false)
+        return withPaging(result, gaps, [...notes, ...(await plan.noteConfirmation(database, result))]);
       const replay = await plan.replay(database, result, settings.retention.rawDays);
-      return { ...foreseen, ...(replay && { replay }) };
+      return { ...withPaging(result, gaps, notes), ...(replay && { replay }) };
     },
   });
 
