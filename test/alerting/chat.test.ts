@@ -11,6 +11,7 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
+import { confirmReview } from '../support/review.ts';
 
 const chromium = findChromium();
 const { api } = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
@@ -47,6 +48,7 @@ test.skipIf(because('it needs chromium', chromium === null))(
     expect(await press(slack, first, 'Acknowledge', '1')).toBe('Acknowledged.');
     await until('the edit', () => first.text.includes('acknowledged by Ada'));
     await page.getByRole('button', { name: 'Unlink' }).click();
+    await confirmReview(page);
     await page.getByText('Your chat accounts').waitFor({ state: 'detached' });
   },
 );

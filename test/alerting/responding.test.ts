@@ -20,6 +20,7 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startStack } from '../support/stack.ts';
+import { confirmReview } from '../support/review.ts';
 
 const chromium = findChromium();
 
@@ -143,6 +144,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     ]);
     expect(await day(8).getAttribute('aria-label')).toMatch(/: Ben \(override\)$/);
     await button('Remove override').click();
+    await confirmReview(page);
     await button('Remove override').waitFor({ state: 'detached' });
   });
 

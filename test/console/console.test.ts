@@ -13,13 +13,11 @@ import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
 import { ON_TRIGGER, TriggeredOutages } from '../support/triggered-outages.ts';
+import { DESKTOP, PHONE } from '../support/review-page.ts';
 import { confirmReview } from '../support/review.ts';
 
 const executablePath = findChromium();
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
-/** Allows for a busy machine. */
-const DESKTOP = { width: 1440, height: 900 };
-const PHONE = { width: 390, height: 844 };
 
 async function picture(page: Page, name: string): Promise<void> {
   if (SCREENSHOTS === '') return;
@@ -283,6 +281,7 @@ describe('the console', async () => {
     await card.getByText('Drain for maintenance').click();
     await card.getByLabel('Reason').fill('new switches');
     await card.getByRole('button', { name: 'Drain' }).click();
+    await confirmReview(page);
     await card.getByText(/drained by .*: new switches/).waitFor();
     expect(await violationsIn(page)).toEqual([]);
     await card.getByRole('button', { name: 'Undrain' }).click();

@@ -12,6 +12,7 @@ import type { List } from '../../packages/coordinator/test/support/api-client.ts
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
+import { confirmReview } from '../support/review.ts';
 
 const executablePath = findChromium();
 
@@ -110,6 +111,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       const { from, until } = window!.schedule as { from: string; until: string };
       expect(Date.parse(until) - Date.parse(from)).toBe(HOUR_MS);
       await button('End silence').click();
+      await confirmReview(page);
       await button('End silence').waitFor({ state: 'detached' });
     });
 

@@ -80,10 +80,10 @@ async function describeRegion(
     after,
   });
   return [
-    `${region} is left without an agent.`,
+    `The region ${region} is left without an agent.`,
     ...summary,
     stranded.length > 0 &&
-      `Outages of ${describeMonitors(stranded)} go unnoticed until an agent joins ${region}.`,
+      `Outages of ${describeMonitors(stranded)} go unnoticed until the region has an agent again.`,
   ];
 }
 

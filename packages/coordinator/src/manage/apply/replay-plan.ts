@@ -30,7 +30,11 @@ export async function replayPlan(
 }
 
 /** For a plan without a replay, which would say it: when outages will be reported, if the file changes that. */
-export async function noteConfirmation(db: Queryable, plan: Planned, { changes }: PlanResult): Promise<string[]> {
+export async function noteConfirmation(
+  db: Queryable,
+  plan: Planned,
+  { changes }: PlanResult,
+): Promise<string[]> {
   const { timeToPage } = describeConfirmation(await listEdits(db, plan, changes));
   return timeToPage === undefined ? [] : [timeToPage];
 }
@@ -38,10 +42,8 @@ export async function noteConfirmation(db: Queryable, plan: Planned, { changes }
 async function listEdits(db: Queryable, plan: Planned, changes: PlanResult['changes']) {
   const updated = changes.flatMap(({ id, action }) => (action === 'update' ? id : []));
   const planned = new Map(plan.monitors.map((one) => [one.id, one]));
-  return (updated.length === 0 ? [] : await selectMonitors(db, updated)).flatMap(
-    (stored) => {
-      const edited = planned.get(stored.definition.id);
-      return edited === undefined ? [] : { stored, edited, teams: edited.teams };
-    },
-  );
+  return (updated.length === 0 ? [] : await selectMonitors(db, updated)).flatMap((stored) => {
+    const edited = planned.get(stored.definition.id);
+    return edited === undefined ? [] : { stored, edited, teams: edited.teams };
+  });
 }

@@ -59,7 +59,10 @@ export function planRoutes(app: Router, context: ApiContext): void {
       const gaps = showTo(request, await plan.foreseeGaps(database));
       const notes = await plan.foreseePaging(database);
       if (request.query.replay === false)
-        return withPaging(result, gaps, [...notes, ...(await plan.noteConfirmation(database, result))]);
+        return withPaging(result, gaps, [
+          ...notes,
+          ...(await plan.noteConfirmation(database, result)),
+        ]);
       const replay = await plan.replay(database, result, settings.retention.rawDays);
       return { ...withPaging(result, gaps, notes), ...(replay && { replay }) };
     },
