@@ -162,3 +162,14 @@ test('a key that cannot sign fails it, but leaves no gap: outages are still noti
   expect(await watching(/passed/)).toBe(200);
   expect(await gaps()).toEqual(before);
 });
+
+test('monitors that a revocation leaves without a quorum do not fail it for the others', async () => {
+  const settings = { cart: {}, wiki: {}, 'in-ap': { regions: ['ap'] }, strict: { quorum: 3 } };
+  for (const [id, more] of Object.entries(settings)) await network.watch(id, more);
+  expect((await network.api.call('POST', '/v1/agents/ap-1/revoke')).status).toBe(200);
+  const countRuns = async () =>
+    (await sql.rows(`select distinct round from result where monitor = '${ONE_OFF}'`)).length;
+  const before = await countRuns();
+  await until('three more runs', async () => (await countRuns()) >= before + 3);
+  expect(await watching(/passed/)).toBe(200);
+});

@@ -9,15 +9,15 @@ import {
   SELF_CHECK_HOST,
   completeMonitor,
   formatTimestamp,
-  requiredVotes,
   type Job,
   type Member,
   type Monitor,
   type Result,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { decideRound, type CountedVote } from '@trustmonitor/quorum';
+import { decideRound, requiredOf, type CountedVote } from '@trustmonitor/quorum';
 import { listMembers } from '../../../core/rounds/scheduler.ts';
+import { countGroups } from '../../../fleet/drains/rule.ts';
 
 export const STAGED_MONITOR: Monitor = completeMonitor({
   id: ONE_OFF,
@@ -59,13 +59,16 @@ export class StagedOutage {
   readonly #quorums: readonly { readonly members: Member[]; readonly required: number }[];
   readonly #votes = new Map<string, CountedVote>();
 
-  /** The votes are counted by the regions and quorums of `monitors`, a sample of the real ones. */
+  /**
+   * The votes are counted by the regions and quorums of `monitors`, a sample of the real ones. One whose regions
+   * cannot reach its quorum, as after a revocation, is unknown and says nothing about the others.
+   */
   constructor(round: Uuid7, monitors: readonly Sample[], enrolled: readonly Member[]) {
     this.#round = round;
-    this.#quorums = monitors.map((monitor) => {
+    this.#quorums = monitors.flatMap((monitor) => {
       const members = listMembers(monitor, enrolled);
-      const groups = new Set(members.map(({ group }) => group)).size;
-      return { members, required: Math.max(1, requiredVotes(monitor.policy.quorum, groups)) };
+      const required = requiredOf(monitor.policy.quorum, members);
+      return required > countGroups(members) ? [] : { members, required };
     });
   }
 

@@ -157,6 +157,7 @@ export class Stages {
       return { stage: 'quorum', detail: 'no agent has joined yet' };
     }
     const outage = new StagedOutage(newRoundId(clock()), monitors, keyRings.members);
+    if (outage.missing.length === 0) return null;
     const confirmed = new Promise<void>((resolve) => {
       this.#onResult = (result) => {
         if (outage.take(result) && outage.isConfirmed) resolve();
