@@ -15,14 +15,24 @@ export function tellCause({ reason, cause = null, findings = [], openedAt }: Tol
   const local = replaceTimesOfCause(news, Date.parse(openedAt), (atMs) => CLOCK.format(atMs));
   // Releases up to 0.6.0 stored their quotes in backticks.
   const sentence = cause && capitalised(local).replaceAll(/(["`])(.+?)\1(?=[ :]|$)/g, '“$2”');
+  // Deployments are listed oldest first, and only the last one was running at the failure.
+  const running = findings.findLast(({ code }) => code === 'deployment');
   const added = findings
+    .filter((one) => one.code !== 'deployment' || one === running)
     .filter((one) => !isAboutUsers(one) && !isQuoted(one, cause ?? ''))
+    .map((one) => (one === running ? withTime(one) : one))
     .map((one) =>
       one.code === 'neighbour' && one.detail.endsWith(reason)
         ? { ...one, detail: one.detail.replace(/ failed: .*$/s, ' failed in the same way') }
         : one,
     );
   return { sentence, findings: added };
+}
+
+function withTime(finding: IncidentFinding): IncidentFinding {
+  const at = finding.values['at']?.[0];
+  if (at === undefined) return finding;
+  return { ...finding, detail: `${finding.detail} at ${CLOCK.format(Date.parse(at))}` };
 }
 
 /** Whether the cause already names this deployment, or quotes this response. */

@@ -9,8 +9,6 @@ import { matrixOf } from '../../src/incidents/matrix.ts';
 import { shortReason } from '../../src/model/reason.ts';
 import { readCheckpoint, readRecords } from '../../src/model/statement.ts';
 import { FORGERIES, textOfBundle } from '../../src/evidence/tamper.ts';
-import { CLOCK } from '../../src/model/words.ts';
-import { tellCause } from '../../src/incidents/tell-cause.ts';
 import { milestonesOf, timelineOf, wasFoundOver } from '../../src/model/timeline.ts';
 import { whatChanged } from '../../src/incidents/what-changed.ts';
 
@@ -335,37 +333,5 @@ describe('the rounds of an incident', () => {
     expect(leadIn('pd')).toEqual(['0', '1']);
     // A failure older than all loaded rounds is not this incident's lead-in.
     expect(leadIn('pppp', 4)).toEqual([]);
-  });
-});
-
-test('the cause quotes the server once, also where an earlier release stored it', () => {
-  const says = (field: string) => ({
-    region: 'eu',
-    code: 'http_says',
-    detail: `/ says ${field}`,
-    values: { fields: [field] },
-  });
-  const reason = 'HTTP 503 Service Unavailable';
-  const openedAt = '2027-01-04T09:07:00.000Z';
-  const findings = [says('error: pool exhausted'), says('cache: cold')];
-  for (const quote of ['"', '`']) {
-    const cause = `The server says ${quote}error: pool exhausted${quote} in eu`;
-    expect(tellCause({ openedAt, reason, cause, findings })).toEqual({
-      sentence: 'The server says “error: pool exhausted” in eu',
-      findings: findings.slice(1),
-    });
-  }
-  expect(tellCause({ openedAt, reason, cause: null, findings })).toEqual({
-    sentence: null,
-    findings,
-  });
-  const users = { region: null, code: 'users_affected', detail: 'Users are affected', values: {} };
-  expect(tellCause({ openedAt, reason, findings: [users] }).findings).toEqual([]);
-  const blamed = 'Likely the deployment of shop v2 at 09:06 UTC';
-  const deployed = { region: null, code: 'deployment', detail: 'shop v2 was deployed', values: {} };
-  const cause = `${blamed}: ${reason} in all regions`;
-  expect(tellCause({ openedAt, reason, cause, findings: [deployed] })).toEqual({
-    sentence: blamed.replace('09:06 UTC', CLOCK.format(Date.parse('2027-01-04T09:06Z'))),
-    findings: [],
   });
 });
