@@ -1,4 +1,5 @@
 /** A finding has a level, an observation and advice. */
+import type { NoticeTopic } from '../api/notices.ts';
 import { plural } from '../values/amounts.ts';
 
 export type Level = 'ok' | 'warn' | 'fail';
@@ -29,7 +30,39 @@ export function worst(findings: readonly Finding[]): Level {
   return ORDER[Math.max(0, ...findings.map(({ level }) => ORDER.indexOf(level)))] ?? 'ok';
 }
 
+const NOTICE_TITLES: Readonly<Record<NoticeTopic, string>> = {
+  'rounds.overdue': 'late checks',
+  'outbox.growing': 'late notifications',
+  'outbox.given_up': 'failed notifications',
+  'region.lost': 'offline region',
+  'broker.away': 'broker',
+  'database.away': 'database',
+  'region.quarantined': 'quarantined region',
+  'quarantine.withheld': 'unreliable regions',
+  'fleet.held': 'held incidents',
+  'credential.ending': 'expiry',
+  'clock.wrong': 'wrong clock',
+  'log.refused': 'refused log',
+  'timestamp.failing': 'time-stamps',
+  'report.failing': 'monthly report',
+  'selfcheck.failing': 'self-check',
+  'monitoring.gap': 'monitoring gap',
+  'disk.filling': 'disk space',
+  'resource.exhausted': 'resources',
+  'outage.unrecorded': 'unrecorded outage',
+  'subscribers.failing': 'subscribers',
+  'backup.failing': 'backup',
+  'oncall.gap': 'on-call gap',
+  'paging.gap': 'paging',
+  'evidence.discarded': 'discarded evidence',
+  'evidence.failing': 'invalid evidence',
+  'evidence.limit': 'evidence limit',
+  'chat.disconnected': 'chat buttons',
+  'server.limited': 'rate limit',
+};
+
 const TITLES: ReadonlyMap<string, string> = new Map([
+  ...Object.entries(NOTICE_TITLES),
   ['backup key', 'recovery file'],
   ['gap', 'paging'],
   ['key ring', 'keys'],
