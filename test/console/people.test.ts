@@ -211,7 +211,18 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await press(ben, 'Use a password instead');
     await ben.getByLabel('New password').fill('a long enough password');
     await press(ben, 'Set password');
+    await ben.getByRole('link', { name: 'Your account: ben' }).waitFor();
+    const laptop = await device(DESKTOP);
+    await laptop.goto('/');
+    await laptop.getByLabel('Email').fill('ben@example.com');
+    await laptop.getByLabel('Password').fill('a long enough password');
+    await press(laptop, 'Sign in');
+    await laptop.getByRole('link', { name: 'Your account: ben' }).waitFor();
     await ben.getByRole('link', { name: 'Your account: ben' }).click();
+    await shows(ben, 'End session');
+    await ben.getByLabel('New password').fill('another long password');
+    await press(ben, 'Change password');
+    await ben.getByText('End session').waitFor({ state: 'detached' });
     await press(ben, 'Add passkey');
     await shows(ben, /^Added/);
     await press(ben, 'Set up app');
@@ -219,7 +230,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await review(ben, 'people-account');
     await press(ben, 'Sign out');
     await ben.getByLabel('Email').fill('ben@example.com');
-    await ben.getByLabel('Password').fill('a long enough password');
+    await ben.getByLabel('Password').fill('another long password');
     await press(ben, 'Sign in');
     await ben.getByRole('heading', { name: 'Your account' }).waitFor();
 

@@ -3,7 +3,7 @@ import { route } from '@trustmonitor/client';
 import type { AccountResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { SIGNED_OUT, get, remove, write } from '../api/client.ts';
-import { useResource } from '../api/resource.ts';
+import { reloadAll, useResource } from '../api/resource.ts';
 import { OwnChannels } from '../on-call/own-channels.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
@@ -74,7 +74,8 @@ function Ways() {
   const nowMs = useNow(10_000);
   if (account.data === null) return <LoadState of={account} />;
   const { changeableUntil } = account.data;
-  const props = { account: account.data, reload: account.reload };
+  // A change may end the other sessions, which are listed beside these.
+  const props = { account: account.data, reload: reloadAll };
   const isLocked = Date.parse(changeableUntil) < nowMs;
   const again = async (): Promise<void> => {
     await signOut();
