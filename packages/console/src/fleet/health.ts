@@ -33,7 +33,8 @@ const SHORTAGES = new Map([
 
 export function judgeRegion(region: RegionResource, agents: readonly AgentResource[]): Health {
   const { drain, alive, quarantine, flagged } = region;
-  if (region.empty === true) return { tone: 'pending', words: 'No agent has joined' };
+  if (region.empty === true)
+    return { tone: 'pending', words: drain === null ? 'No agents' : 'Drained, no agents' };
   if (drain !== null) return { tone: 'paused', words: 'Drained' };
   if (alive === 0) return { tone: 'unknown', words: 'No agent online' };
   if (quarantine !== null) return { tone: 'unknown', words: QUARANTINES[quarantine.reason] };
@@ -60,11 +61,13 @@ export const nameRegions = (names: readonly string[]): string =>
 
 /** Is it the targets or the regions, and where? */
 export function judgeAll(
-  regions: readonly RegionResource[],
+  all: readonly RegionResource[],
   agents: readonly AgentResource[],
   monitors: readonly ComparedMonitor[],
 ): Health {
-  if (regions.length === 0) return { tone: 'pending', words: 'No regions yet' };
+  const regions = all.filter(({ empty }) => empty !== true);
+  if (regions.length === 0)
+    return { tone: 'pending', words: all.length === 0 ? 'No regions yet' : 'No agents' };
   const failing = new Set(findRegionalFailures(monitors).flatMap((one) => one.regions));
   const down = countDownEverywhere(monitors);
   const listRegions = (has: (tone: Health['tone']) => boolean): string[] =>
@@ -85,8 +88,13 @@ export function judgeAll(
   const [worst] = problems;
   if (worst !== undefined)
     return { tone: worst.tone, words: problems.map(({ words }) => words).join(' · ') };
-  if (drained.length === 0) return { tone: 'up', words: 'All regions are healthy' };
-  return { tone: 'up', words: `Drained: ${nameRegions(drained)} · All others are healthy` };
+  const vacant = all.flatMap(({ region, empty }) => (empty === true ? region : []));
+  const idle = [
+    ...(drained.length > 0 ? [`Drained: ${nameRegions(drained)}`] : []),
+    ...(vacant.length > 0 ? [`No agents in ${nameRegions(vacant)}`] : []),
+  ];
+  if (idle.length === 0) return { tone: 'up', words: 'All regions are healthy' };
+  return { tone: 'up', words: [...idle, 'All others are healthy'].join(' · ') };
 }
 
 /** For a monitor that names no regions and no quorum. Regions at one provider have one vote. */

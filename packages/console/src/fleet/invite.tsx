@@ -2,7 +2,7 @@
 import type { AgentResource, JoinTokenInput, JoinTokenResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
-import { useFirstPage, useResource } from '../api/resource.ts';
+import { reloadAll, useFirstPage, useResource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
 import { useAction } from '../parts/act.tsx';
 import { Copyable, ErrorMessage, Section } from '../parts/basics.tsx';
@@ -58,11 +58,14 @@ export function Invite({ agents }: { readonly agents: readonly AgentResource[] }
           <ReusableTokenForm regions={data.regions} create={create} />
         )}
         <ErrorMessage error={act.error} />
-        {invited !== null && (
+        {invited !== null && data?.regions.includes(invited.token.region) === true && (
           <Invitation key={invited.token.token} invited={invited} agents={agents} />
         )}
         {data !== null && mayAddRegion && (
-          <AddRegion rootKey={data.rootKey} onAdded={(region) => invite(region).finally(reload)} />
+          <AddRegion
+            rootKey={data.rootKey}
+            onAdded={(region) => invite(region).finally(reloadAll)}
+          />
         )}
       </Section>
       <ErrorMessage error={tokens.error} retry={tokens.reload} />

@@ -1,6 +1,7 @@
 /** What can be changed about one region. */
 import { route } from '@trustmonitor/client';
 import { write, CONFIRMED } from '../api/client.ts';
+import { reloadAll } from '../api/resource.ts';
 import { useFields } from '../parts/form.tsx';
 import { useMay } from '../session.tsx';
 import { RegionDrain } from './drain.tsx';
@@ -11,10 +12,10 @@ export function RegionSettings({ region, reload }: RegionProps) {
   const mayChange = useMay('keys:write');
   return (
     <>
-      {region.empty !== true && <RegionDrain region={region} reload={reload} />}
+      <RegionDrain region={region} reload={reload} />
       <RegionPlace region={region} reload={reload} />
       {mayChange && <RegionAccess region={region} reload={reload} />}
-      {mayChange && <RegionRemoval region={region} reload={reload} />}
+      {mayChange && <RegionRemoval region={region} />}
     </>
   );
 }
@@ -38,7 +39,7 @@ function RegionAccess({ region: { region, private: isPrivate, team = '' }, reloa
   );
 }
 
-function RegionRemoval({ region: { region }, reload }: RegionProps) {
+function RegionRemoval({ region: { region } }: Pick<RegionProps, 'region'>) {
   const at = route('/v1/regions/{region}/remove', { region });
   return (
     <details className="region-place">
@@ -47,7 +48,7 @@ function RegionRemoval({ region: { region }, reload }: RegionProps) {
         region={region}
         change={{ action: 'remove' }}
         labels={['Review removal', `Remove ${region}`]}
-        apply={(signing) => write('POST', at, signing, CONFIRMED).then(reload)}
+        apply={(signing) => write('POST', at, signing, CONFIRMED).then(reloadAll)}
       />
     </details>
   );

@@ -47,7 +47,7 @@ export function RegionsPage() {
     <>
       <Head
         {...fleet}
-        health={isKnown ? judgeAll(regions, fleet.agents, now.data?.data ?? []) : null}
+        health={isKnown ? judgeAll(all, fleet.agents, now.data?.data ?? []) : null}
         onAdd={mayWrite ? goToInvite : null}
       />
       <LoadState of={agents} />

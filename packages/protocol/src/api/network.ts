@@ -74,7 +74,7 @@ export const RegionResource = Strict({
   private: Type.Optional(Type.Boolean()),
   /** The only team that may use this private region. */
   team: Type.Optional(Slug),
-  /** No agent has joined it, so it checks nothing and counts in no quorum. */
+  /** It has no agents, so it checks nothing and counts in no quorum. */
   empty: Type.Optional(Type.Boolean()),
   agents: Type.Integer(),
   alive: Type.Integer(),

@@ -47,11 +47,11 @@ const REASONS = {
 } as const;
 
 function votesCell({ empty, quarantine, drain }: RegionResource): Cell {
-  if (empty === true) return { text: 'not until an agent joins', colour: 'yellow' };
   if (drain !== null) {
     const reason = drain.reason === '' ? '' : `: ${drain.reason}`;
     return { text: `drained by ${drain.by}${reason}`, colour: 'yellow' };
   }
+  if (empty === true) return { text: 'not until an agent joins', colour: 'yellow' };
   if (quarantine === null) return { text: 'yes', colour: 'green' };
   const { reason, agreeing, needed } = quarantine;
   const text = `quarantined: ${REASONS[reason]} (${Math.min(agreeing, needed)} of ${needed} right)`;

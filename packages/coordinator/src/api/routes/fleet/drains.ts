@@ -74,7 +74,8 @@ export function drainRoutes(app: Router, context: ApiContext): void {
 }
 
 function regionOf(region: string, { keyRings }: ApiContext): Drainable {
-  if (keyRings.members.some((member) => member.region === region && !isPush(member))) {
+  const regions = [...keyRings.members, ...(keyRings.ring.document.delegation?.regions ?? [])];
+  if (regions.some((one) => one.region === region && !isPush(one))) {
     return { kind: 'region', name: region, region };
   }
   throw notFound(`region ${region}`);
