@@ -87,21 +87,36 @@ export async function installLine(settings: InstallerSettings, token: string): P
   return `(${download} && echo join ${token} ${PROXY} || echo exit 1) | sudo sh`;
 }
 
+type Invited = Pick<JoinTokenResource, 'region' | 'agent' | 'limit'>;
+
+/** Host names repeat, a container's says nothing, and a region may have several agents. */
+const nameAgent = (token: string, { region, agent }: Invited): string =>
+  agent ?? `${region.slice(0, 58)}-${hash('sha256', token).slice(0, 4)}`;
+
+/** The server names the agents of a reusable token. */
+export function writeJoinCommand(
+  { publicUrl }: InstallerSettings,
+  token: string,
+  invited: Invited,
+): string {
+  const name = invited.limit === undefined ? ` --name ${nameAgent(token, invited)}` : '';
+  return `trustmonitor agent join --url ${publicUrl}${name}`;
+}
+
 /** A one-time token joins in a container that is then removed, so that none keeps it. Every target of the image runs the line. */
 export function writeContainerLine(
   { containerImage = SETTINGS.TM_CONTAINER_IMAGE.fallback }: InstallerSettings,
   token: string,
-  { region, agent, limit }: Pick<JoinTokenResource, 'region' | 'agent' | 'limit'>,
+  invited: Invited,
 ): string {
+  const { region, agent, limit } = invited;
   if (limit !== undefined) {
     return `TM_JOIN_TOKEN=${token} docker run -d --restart unless-stopped -e TM_JOIN_TOKEN ${containerImage} agent --data /var/lib/trustmonitor`;
   }
   const name = `trustmonitor-${agent ?? region}`;
   const run = `-v ${name}:/var/lib/trustmonitor ${containerImage} agent --data /var/lib/trustmonitor`;
-  // A container's host name says nothing, and a region may have several agents.
-  const suffix = hash('sha256', token).slice(0, 4);
   return (
-    `echo ${token} | docker run --rm -i ${run} join --name ${agent ?? `${region.slice(0, 58)}-${suffix}`} && ` +
+    `echo ${token} | docker run --rm -i ${run} join --name ${nameAgent(token, invited)} && ` +
     `docker run -d --name ${name} --restart unless-stopped ${run}`
   );
 }

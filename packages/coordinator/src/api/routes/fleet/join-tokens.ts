@@ -11,7 +11,12 @@ import {
   AwaitedJoinsResource,
 } from '@trustmonitor/protocol';
 import { createJoinToken, findJoinToken, listJoinTokens } from '../../../fleet/enrolment/invite.ts';
-import { claimsFor, installLine, writeContainerLine } from '../../../manage/installer/line.ts';
+import {
+  claimsFor,
+  installLine,
+  writeContainerLine,
+  writeJoinCommand,
+} from '../../../manage/installer/line.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints, type Endpoints } from '../../http/endpoints.ts';
 import { ListQuery, pageOfList } from '../../http/pagination.ts';
@@ -55,7 +60,7 @@ function collectionRoutes(
       reply.status(201).header('location', `/v1/join-tokens/${created.id}`);
       return {
         ...created,
-        command: `trustmonitor agent join --url ${settings.publicUrl}`,
+        command: writeJoinCommand(settings, created.token, created),
         install: await installLine(settings, created.token),
         container: writeContainerLine(settings, created.token, created),
       };
