@@ -1203,6 +1203,7 @@ CREATE TABLE checkpoint (
   may_go boolean NOT NULL DEFAULT true,
   cosigned_at timestamp with time zone,
   refused text,
+  tied text[],
   CONSTRAINT checkpoint_pkey PRIMARY KEY (size),
   CONSTRAINT checkpoint_note_digest_key UNIQUE (note_digest),
   CONSTRAINT checkpoint_root_check CHECK (octet_length(root) = 32)

@@ -183,10 +183,10 @@ describe.skipIf(because(NOT_BUILT, released === null))('the previous verifier', 
       /the log is blocked[^]*bring back w[23], w[23]/,
     );
     for (const name of ['w2', 'w3']) await api.call('POST', `/v1/agents/${name}/revoke`);
-    const wayOut = /an earlier key ring block the log: only 3 of 6[^]*keys root --pin/;
+    const wayOut = /an earlier key ring block the log: only 3 of 6[^]*log unblock/;
     expect(await tm('keys', 'vouch')).toMatch(wayOut);
     expect(await tm('doctor')).toMatch(wayOut);
-    await tm('keys', 'root', '--pin', '-o', rootFile);
+    expect(await tm('log', 'unblock')).toContain('Evidence is available again');
     await proveOutage('pinned');
     expect(await readWitnesses()).toMatchObject({ spare: 1, blockedBy: null });
   });

@@ -19,6 +19,7 @@ import { UnknownWarnings } from './notifying/self-monitoring/notices/unknown-war
 import { WarningReview } from './alerting/warnings/review.ts';
 import { TailSender } from './history/evidence/gap/tail-sender.ts';
 import { Releaser } from './history/evidence/pending/releaser.ts';
+import { standIn } from './history/evidence/log/tiebreak.ts';
 import { Checkpointer } from './history/evidence/log/checkpointer.ts';
 import { MonthlyReporter } from './publishing/sla/reporter.ts';
 import { Registrar } from './history/evidence/rules/registrar.ts';
@@ -92,10 +93,11 @@ function logTasks(
     clock,
     log,
   }: Common,
-  { witnessUrls, timestampUrls }: CoordinatorConfig,
+  config: CoordinatorConfig,
   roster: AgentRoster,
 ): LeaderTask[] {
   if (transparency === null) return [];
+  const { witnessUrls, timestampUrls } = config;
   const tail = new TailSender({
     database,
     bus,
@@ -107,7 +109,17 @@ function logTasks(
     log,
   });
   return [
-    new Checkpointer({ database, bus, transparency, witnessUrls, tail, calm, clock, log }),
+    new Checkpointer({
+      database,
+      bus,
+      transparency,
+      witnessUrls,
+      tail,
+      standIn: (note, set) => standIn(note, set, { keyRings, settings: config, clock }),
+      calm,
+      clock,
+      log,
+    }),
     new Registrar({ database, keyRings, reportKey, calm, clock, log }),
     ...timestampUrls.map((url, i) => new Timestamper(url, { database, calm, clock, log }, i + 1)),
   ];

@@ -46,6 +46,7 @@ export {
 } from './keyring/amend.ts';
 export { withPrivacy, withoutJoining, withoutWitnesses } from './keyring/regions.ts';
 export { mayWitness, vouchWithoutOffline } from './keyring/witness-rule.ts';
+export { breakTie, lacksTiebreaker, withTiebreaker } from './keyring/tiebreaker.ts';
 export { joinMessage, openJoin, signJoin, type JoinKeys } from './keyring/join.ts';
 export {
   formatFingerprint,

@@ -34,6 +34,7 @@ export * from './monitors/filed-defaults.ts';
 export * from './monitors/filed-monitor.ts';
 export * from './monitors/listing.ts';
 export * from './evidence-schemas/log-names.ts';
+export * from './evidence-schemas/tiebreaker.ts';
 export { MAX_ON_CALL_WINDOWS, OnCallWindow } from './resources/hours.ts';
 export * from './resources/maintenance.ts';
 export * from './api/maintenance-words.ts';

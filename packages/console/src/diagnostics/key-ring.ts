@@ -1,5 +1,5 @@
 /** Reads the current key ring for display, without verifying it. */
-import type { KeyRing, RingKey, SignedRing } from '@trustmonitor/protocol';
+import { isTiebreaker, type KeyRing, type RingKey, type SignedRing } from '@trustmonitor/protocol';
 import { textOf } from '../model/statement.ts';
 
 /** `envelopes` ends with the newest version, whole. Null if it is empty. */
@@ -12,8 +12,9 @@ export function newestRing(envelopes: readonly SignedRing[]): KeyRing | null {
 
 export type KeyState = 'in force' | 'not yet' | 'expired' | 'revoked';
 
-export function stateOfKey({ validFor, revokedAtLogSize }: RingKey, nowMs: number): KeyState {
-  if (revokedAtLogSize !== null) return 'revoked';
+export function stateOfKey(key: RingKey, nowMs: number): KeyState {
+  const { validFor, revokedAtLogSize } = key;
+  if (revokedAtLogSize !== null && !isTiebreaker(key)) return 'revoked';
   if (Date.parse(validFor.start) > nowMs) return 'not yet';
   return validFor.end !== null && Date.parse(validFor.end) <= nowMs ? 'expired' : 'in force';
 }

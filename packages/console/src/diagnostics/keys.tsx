@@ -1,6 +1,6 @@
 /** The key ring: each key's role and validity. */
 import { route } from '@trustmonitor/client';
-import { isPush, type RingKey } from '@trustmonitor/protocol';
+import { isPush, isTiebreaker, type RingKey } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { newestRing, stateOfKey, type KeyState } from './key-ring.ts';
 import { plural, shortDigest } from '../model/words.ts';
@@ -56,6 +56,7 @@ const PURPOSES: Readonly<Record<RingKey['role'], string>> = {
 
 function describeKey(key: RingKey): [holder: string, purpose: string] {
   const { role, agent, region } = key;
+  if (isTiebreaker(key)) return ['Root key', 'cosigns the log when one of two agents is gone'];
   if (isPush(key)) return ['Coordinator', 'signs the pings of heartbeats'];
   if (agent === null) return [role === 'root' ? 'Root key' : 'Coordinator', PURPOSES[role]];
   return [`Agent ${agent}`, PURPOSES[role] + (role === 'agent-vote' ? ` from ${region}` : '')];

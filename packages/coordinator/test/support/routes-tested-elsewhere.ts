@@ -4,8 +4,8 @@
 export const ELSEWHERE = [
   // Needs a log: test/evidence/outsider.test.ts.
   '/v1/keys/sigstore',
-  // Need witnesses: test/evidence/log-gap.test.ts, and moved-starts.test.ts of the command line.
-  ...['/v1/log/gap', '/v1/log/moved-starts'],
+  // Need witnesses: test/evidence/log-gap.test.ts and lost-agent.test.ts, and moved-starts.test.ts of the command line.
+  ...['/v1/log/gap', '/v1/log/moved-starts', '/v1/log/tiebreak'],
   ...['/v1/agents/join', '/v1/join-tokens/{id}', '/v1/keyrings', 'POST /v1/regions'],
   ...['/v1/agents/{agent}/credential', '/v1/agents/{agent}/revoke', 'DELETE /v1/agents/{agent}'],
   // Need the root key: regions.test.ts.

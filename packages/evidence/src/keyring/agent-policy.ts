@@ -1,19 +1,27 @@
 /** The witness policy that follows from the agents of a ring. */
-import { witnessName, type KeyRing } from '@trustmonitor/protocol';
+import { witnessName, type KeyRing, type RingKey } from '@trustmonitor/protocol';
 import { keyIdOf, publicKeyOf } from '../ed25519/public-key.ts';
 import { parsePolicy, type PolicyWitness } from '../log/policy.ts';
 import { noteKeyOf, type NoteKey } from '../log/vkey.ts';
 import { majorityPolicy, type StatedPolicy } from '../log/witness-policy.ts';
 
-/** A majority of the agents' unrevoked witness keys, in ring order, must cosign the log. */
+export const listAgentWitnesses = ({ keys }: Pick<KeyRing, 'keys'>): RingKey[] =>
+  keys.filter(
+    ({ role, revokedAtLogSize }) => role === 'agent-witness' && revokedAtLogSize === null,
+  );
+
+/** A majority of the agents' unrevoked witness keys, in ring order, must cosign the log. The tiebreaker joins two. */
 export function agentPolicyOf(
   { network, keys }: Pick<KeyRing, 'network' | 'keys'>,
   logKey: NoteKey,
   others: readonly PolicyWitness[] = [],
+  tiebreaker?: RingKey,
 ): StatedPolicy {
-  const witnesses = keys.flatMap((entry) => {
-    const { role, agent, revokedAtLogSize } = entry;
-    if (role !== 'agent-witness' || agent === null || revokedAtLogSize !== null) return [];
+  const entries = listAgentWitnesses({ keys });
+  if (entries.length === 2 && tiebreaker !== undefined) entries.push(tiebreaker);
+  const witnesses = entries.flatMap((entry) => {
+    const { agent } = entry;
+    if (agent === null) return [];
     const key = noteKeyOf(witnessName(network, agent), 'cosignature', publicKeyOf(entry));
     return [{ name: agent, key }];
   });

@@ -1,6 +1,7 @@
 /** Builds the next key ring version: enrolment, revocation, and the root's vouching. */
 import {
   formatTimestamp,
+  isTiebreaker,
   parseTimestamp,
   type KeyRing,
   type RingKey,
@@ -8,7 +9,12 @@ import {
 } from '@trustmonitor/protocol';
 import { invalidKeyRing } from '../errors.ts';
 import { parsePolicy, type PolicyWitness } from '../log/policy.ts';
-import { agentPolicyOf, isMajorityPolicy, otherWitnessesOf } from './agent-policy.ts';
+import {
+  agentPolicyOf,
+  isMajorityPolicy,
+  listAgentWitnesses,
+  otherWitnessesOf,
+} from './agent-policy.ts';
 import { enrolledFrom, policyAfter } from './delegation.ts';
 import type { TrustedKeyRing } from './ring.ts';
 
@@ -113,11 +119,11 @@ export function vouchedRing(
   }));
   const [logKey] = before.policy.witness === null ? [] : parsePolicy(before.policy.witness).logs;
   if (logKey === undefined) throw invalidKeyRing('the key ring names no log to witness it');
-  if (!keys.some((key) => key.role === 'agent-witness' && key.revokedAtLogSize === null)) {
+  if (listAgentWitnesses({ keys }).length === 0) {
     throw invalidKeyRing('no agent has connected yet that could be a witness');
   }
   const policy = isMajorityPolicy(before)
-    ? agentPolicyOf({ ...ring, keys }, logKey, others)
+    ? agentPolicyOf({ ...ring, keys }, logKey, others, keys.find(isTiebreaker))
     : before.policy;
   return { ...rest, keys, policy, succession: 'witnessed' };
 }

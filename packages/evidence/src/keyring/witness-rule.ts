@@ -1,6 +1,6 @@
 /** Which agents witness the log. Each raises the majority that all evidence waits for, so it must be meant to stay. */
 import { isEphemeral, type KeyRing, type RingKey } from '@trustmonitor/protocol';
-import { isMajorityPolicy } from './agent-policy.ts';
+import { isMajorityPolicy, listAgentWitnesses } from './agent-policy.ts';
 import { vouchedRing } from './amend.ts';
 import type { TrustedKeyRing, Voter } from './ring.ts';
 
@@ -25,9 +25,7 @@ export function vouchWithoutOffline(
   const ring = vouchedRing(next);
   const isNewAndOffline = ({ agent, kid }: RingKey): boolean =>
     previous.key(kid) !== undefined && !previous.vouchesFor(kid) && isOffline(agent ?? '');
-  const witnesses = ring.keys.filter(
-    (key) => key.role === 'agent-witness' && key.revokedAtLogSize === null,
-  );
+  const witnesses = listAgentWitnesses(ring);
   const absent = new Set(witnesses.filter(isNewAndOffline));
   if (absent.size === witnesses.length || !isMajorityPolicy(ring)) return ring;
   return vouchedRing(

@@ -40,10 +40,28 @@ export const WitnessesResource = Strict({
       earlier: Type.Boolean(),
       /** Whether it would be enough to bring the lost ones back. */
       recoverable: Type.Boolean(),
+      /** The root key can stand in for the missing witness, so `log unblock` needs no new root file. */
+      keepsRootFile: Type.Optional(Type.Literal(true)),
     }),
   ),
+  /** There are two witnesses, and the root key cannot stand in for one until it signs the key ring again. */
+  lacksTiebreaker: Type.Optional(Type.Literal(true)),
 });
 export type WitnessesResource = Static<typeof WitnessesResource>;
+
+export const TiebreakResource = Strict({
+  /** The newest key ring version that a cosigned checkpoint covers. */
+  cosignedKeyring: Count,
+  /** The newest checkpoint that lacks only the tiebreaker's cosignature. */
+  tied: Nullable(Strict({ size: Count, note: Type.String() })),
+});
+export type TiebreakResource = Static<typeof TiebreakResource>;
+
+export const TiebreakInput = Strict({
+  size: Count,
+  line: Type.String({ maxLength: 512, description: 'A signature line of a signed note.' }),
+});
+export type TiebreakInput = Static<typeof TiebreakInput>;
 
 /** Where an audit finds the results of a period. */
 export const LogPeriodResource = Strict({

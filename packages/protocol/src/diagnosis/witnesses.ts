@@ -11,7 +11,7 @@ export function witnessFindings(witnesses: WitnessesResource | null, isRefused =
     const { alive, spare } = witnesses;
     if (isRefused) {
       const seen = `${plural(alive.length, 'agent')} can be reached, but the log is refused`;
-      return [warn('witnesses', seen, 'see the finding "log.refused"')];
+      return [warn('witnesses', seen, 'see the finding "refused log"')];
     }
     return [
       ok(
@@ -35,8 +35,6 @@ interface Description {
   readonly advice: string | null;
 }
 
-const MANUAL = 'see "If witnesses are lost permanently" in docs/log.md';
-
 /** Null if the log needs no agent. */
 export function describeWitnesses(witnesses: WitnessesResource): Description | null {
   const { spare, lost, revoked, blockedBy } = witnesses;
@@ -49,27 +47,31 @@ export function describeWitnesses(witnesses: WitnessesResource): Description | n
       advice: `bring back ${lost.join(', ')}, or run \`trustmonitor agents delete\` for each, and then \`trustmonitor keys vouch\``,
     };
   }
-  const advice = 'run `trustmonitor keys vouch`: until then, a revoked witness raises the majority';
-  return { seen, advice: revoked.length > 0 ? advice : null };
+  const vouch = 'run `trustmonitor keys vouch`: until then,';
+  if (revoked.length > 0) return { seen, advice: `${vouch} a revoked witness raises the majority` };
+  const untied = `${vouch} the loss of one witness means a new root file for all your readers`;
+  return { seen, advice: witnesses.lacksTiebreaker === true ? untied : null };
 }
 
 const describeSpare = (spare: number): string =>
   `${spare === 0 ? 'none' : spare} can still be lost before evidence stops`;
 
 function describeBlock(block: NonNullable<WitnessesResource['blockedBy']>): Description {
-  const { earlier, recoverable, lost } = block;
+  const { earlier, recoverable, keepsRootFile, lost } = block;
   const what = earlier
     ? 'the witnesses of an earlier key ring block the log'
     : 'the log is blocked';
-  const steps = [
-    ...(lost.length > 0 ? ['`trustmonitor agents delete` for each lost agent'] : []),
-    ...(lost.length > 0 || !earlier ? ['`trustmonitor keys vouch`'] : []),
-    '`trustmonitor keys root --pin -o root.json`',
-  ];
-  const pin = `run ${steps.join(', then ')}; restart each coordinator with that root file, and give it to your readers (${MANUAL})`;
+  const command = ['trustmonitor log unblock', ...lost, '--root-key FILE'].join(' ');
+  const cost =
+    keepsRootFile === true
+      ? 'Your root file stays the same, and the evidence that waits is issued'
+      : 'It writes a new root file, which your readers need';
+  const repair = `run \`${command}\`. ${cost}`;
   return {
     seen: `no evidence is issued, because ${what}: only ${count(block)}`,
-    advice: recoverable ? `bring back ${lost.join(', ')}. If that is impossible, ${pin}` : pin,
+    advice: recoverable
+      ? `bring back ${lost.join(', ')}. If that is impossible, ${repair}`
+      : repair,
   };
 }
 

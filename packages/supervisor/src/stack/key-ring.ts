@@ -17,6 +17,7 @@ import {
   KEYRING_TYPE,
   parseTimestamp,
   PUSH,
+  TIEBREAKER,
   PRIVATE_OPERATOR,
   type Delegation,
   type Envelope,
@@ -110,7 +111,8 @@ function hasLostWitnesses({ isWitnessed, policy, ring }: TrustedKeyRing, next: K
   const gone = ring.keys.filter(
     ({ role, kid }) => role === 'agent-witness' && !next.keys.some((key) => key.kid === kid),
   );
-  const left = policy.witnesses.filter(({ name }) => !gone.some(({ agent }) => agent === name));
+  const absent = [TIEBREAKER, ...gone];
+  const left = policy.witnesses.filter(({ name }) => !absent.some(({ agent }) => agent === name));
   return !meetsQuorum(policy, new Set(left.map(({ name }) => name)));
 }
 

@@ -4,6 +4,7 @@ import { decodeBase64, joinMessage, openJoin, type TrustedKeyRing } from '@trust
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
   PUSH,
+  TIEBREAKER,
   TrustMonitorError,
   isEphemeral,
   nameSlot,
@@ -41,7 +42,13 @@ export function openRequest({ token, envelope, nkeySignature }: JoinRequest): Jo
 }
 
 /** These names have a special meaning in the key ring, in the witness policy, or at the broker. */
-const RESERVED_NAMES: readonly string[] = [PUSH.agent, 'agents', 'none', 'coordinator'];
+const RESERVED_NAMES: readonly string[] = [
+  PUSH.agent,
+  TIEBREAKER.agent,
+  'agents',
+  'none',
+  'coordinator',
+];
 
 export function requireName(agent: string, grant: JoinGrant, ring: TrustedKeyRing): void {
   if (grant.agent !== null && grant.agent !== agent) {
@@ -54,8 +61,8 @@ export function requireName(agent: string, grant: JoinGrant, ring: TrustedKeyRin
   if (!isTaken && !elsewhere && !RESERVED_NAMES.includes(agent) && !isEphemeral({ agent })) return;
   throw new TrustMonitorError('agent.exists', `the name ${agent} is taken`, {
     hint:
-      'Choose another name. To replace a machine in the same region, ' +
-      'request a token for that name.',
+      'Choose another name: add --name NAME to "trustmonitor agent join", or set TM_AGENT=NAME. To replace a machine ' +
+      `in the same region, get its token with "trustmonitor agents add --region ${grant.region} --agent ${agent}".`,
   });
 }
 

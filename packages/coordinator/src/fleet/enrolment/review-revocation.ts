@@ -1,6 +1,5 @@
 /** What the revocation of agents costs: their region's checks, quorums, and the witnesses of the log. */
-import { keyIdOf, meetsQuorum, type TrustedKeyRing } from '@trustmonitor/evidence';
-import { PUSH, isPush, plural, type ActReview } from '@trustmonitor/protocol';
+import { PUSH, isPush, type ActReview } from '@trustmonitor/protocol';
 import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
@@ -14,6 +13,7 @@ import { selectAliveAgents } from '../../platform/store/agents.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { describeMonitors, findEffects } from '../regions/effects.ts';
 import { selectAlikeMonitors } from '../regions/regions-table.ts';
+import { describeLogWithout, type WitnessDeps } from '../regions/witness-margin.ts';
 import { refuseRevocation } from './join-request.ts';
 import { selectJoinToken } from './join-tokens-table.ts';
 import { listSlots, requirePermanent } from './slots.ts';
@@ -25,7 +25,10 @@ interface Deps {
 }
 
 /** Throws `not_found`, or `conflict` for an ephemeral agent. */
-export async function reviewAgentRevocation(agent: string, deps: Deps): Promise<ActReview> {
+export async function reviewAgentRevocation(
+  agent: string,
+  deps: Deps & WitnessDeps,
+): Promise<ActReview> {
   requirePermanent(agent);
   await deps.keyRings.refresh(deps.database);
   const { ring } = deps.keyRings;
@@ -33,7 +36,7 @@ export async function reviewAgentRevocation(agent: string, deps: Deps): Promise<
   return describeAct('Revoke', 'agent', agent, [
     'Its results are rejected from now on. To return, it must join again.',
     ...(await describeRegion(region, [agent], deps)),
-    describeLog(ring, agent),
+    describeLogWithout(agent, deps) ?? false,
   ]);
 }
 
@@ -85,20 +88,4 @@ async function describeRegion(
     stranded.length > 0 &&
       `Outages of ${describeMonitors(stranded)} go unnoticed until the region has an agent again.`,
   ];
-}
-
-function describeLog(ring: TrustedKeyRing, agent: string): string | false {
-  const { policy } = ring;
-  if (policy === null || !ring.isWitnessed) return false;
-  const findAgent = ({ key }: (typeof policy.witnesses)[number]) =>
-    ring.trustedKeysOf('agent-witness').find(({ kid }) => kid === keyIdOf(key.publicKey))?.agent ??
-    null;
-  if (!policy.witnesses.some((one) => findAgent(one) === agent)) return false;
-  const left = policy.witnesses
-    .filter((one) => one.url !== undefined || ![agent, null].includes(findAgent(one)))
-    .map(({ name }) => name);
-  const count = `${left.length} of ${plural(policy.witnesses.length, 'witness', 'witnesses')}`;
-  return meetsQuorum(policy, new Set(left))
-    ? `It stops cosigning the log, which leaves ${count}. That is enough for evidence.`
-    : `It stops cosigning the log, which leaves ${count}. That is too few: no evidence is issued until you repair the log with the root key.`;
 }

@@ -7,6 +7,7 @@ import {
   continuityAfter,
   signKeyRing,
   vouchWithoutOffline,
+  withTiebreaker,
   type Signer,
 } from '@trustmonitor/evidence';
 import { isEncrypted, loadSigner } from '@trustmonitor/evidence/node';
@@ -32,7 +33,16 @@ export interface RootKeyDeps {
   readonly settled: Clock;
 }
 
-export function rootKeyState({ settings: { rootKeyFile }, keyRings }: RootKeyDeps): RootKeyState {
+export type RootCopyDeps = Pick<RootKeyDeps, 'keyRings' | 'settings'>;
+
+/** The server's copy of the current root key; null if it has none, or one with a passphrase. */
+export function findRootKey(deps: RootCopyDeps): Signer | null {
+  if (rootKeyState(deps) !== 'here') return null;
+  const root = loadSigner(deps.settings.rootKeyFile ?? '');
+  return deps.keyRings.ring.document.root.keys.some(({ kid }) => kid === root.kid) ? root : null;
+}
+
+export function rootKeyState({ settings: { rootKeyFile }, keyRings }: RootCopyDeps): RootKeyState {
   const isEnough = keyRings.ring.document.root.threshold === 1;
   if (!rootKeyFile || !isEnough || !existsSync(rootKeyFile)) return 'offline';
   return isEncrypted(rootKeyFile) ? 'locked' : 'here';
@@ -72,8 +82,11 @@ export async function publishAsRoot(
   const previous = deps.keyRings.ring;
   const issuedAt = formatTimestamp(Math.max(deps.settled(), parseTimestamp(changed.issuedAt)));
   const isOffline = (agent: string): boolean => !deps.roster.isAlive(agent);
+  const vouched = previous.isWitnessed
+    ? vouchWithoutOffline(changed, previous, isOffline)
+    : changed;
   const next = {
-    ...(previous.isWitnessed ? vouchWithoutOffline(changed, previous, isOffline) : changed),
+    ...withTiebreaker(vouched, previous.document, [root]),
     version: changed.version + 1,
     prev: previous.digest,
     issuedAt,

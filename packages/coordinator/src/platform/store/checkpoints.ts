@@ -63,6 +63,30 @@ export async function updateRefused(db: Queryable, size: number, refused: string
   await db.query('update checkpoint set refused = $2 where size = $1', [size, refused]);
 }
 
+/** Keeps the cosignatures of a head that lacks only the tiebreaker's. */
+export async function updateTied(
+  db: Queryable,
+  size: number,
+  lines: readonly string[],
+): Promise<void> {
+  await db.query('update checkpoint set tied = $2 where size = $1', [size, lines]);
+}
+
+/** Such a head, unless a later one is cosigned: the newest, or that of this size. */
+export async function selectTied(
+  db: Queryable,
+  size: number | null = null,
+): Promise<{ size: number; note: string; lines: string[] } | null> {
+  const { rows } = await db.query<{ size: string; note: string; lines: string[] }>(
+    `select size, note, tied as lines from checkpoint
+      where tied is not null and ($1::bigint is null or size = $1)
+        and size > (select coalesce(max(size), -1) from checkpoint where cosigned is not null)
+      order by size desc limit 1`,
+    [size],
+  );
+  return rows[0] === undefined ? null : { ...rows[0], size: Number(rows[0].size) };
+}
+
 /** The latest witness refusal since the last cosigned head, or null. */
 export async function selectRefused(db: Queryable, before: Date): Promise<string | null> {
   const { rows } = await db.query<{ refused: string }>(

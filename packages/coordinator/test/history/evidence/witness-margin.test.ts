@@ -9,7 +9,7 @@ import {
 } from '../../../../evidence/test/fixture/history.ts';
 import { AGENTS, ROOT, T0 } from '../../../../evidence/test/fixture/network.ts';
 import { ENROLMENT } from '../../../../evidence/test/fixture/world.ts';
-import { measureWitnesses } from '../../../src/history/evidence/log/witness-margin.ts';
+import { measureWitnesses } from '../../../src/fleet/regions/witness-margin.ts';
 
 const added = GHOSTS.map(({ agent }) => agent);
 

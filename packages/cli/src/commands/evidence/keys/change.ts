@@ -3,6 +3,7 @@ import {
   continuityAfter,
   signKeyRing,
   vouchWithoutOffline,
+  withTiebreaker,
   type Signer,
 } from '@trustmonitor/evidence';
 import {
@@ -60,7 +61,8 @@ export async function changeRing(
   const lifetimeMs = serverAround(chain.paths.root) === null ? undefined : INSTALLED_LIFETIME_MS;
   const { issuedAt, expires } = validityAfter(chain.ring, Date.now(), lifetimeMs);
   const { ring: changed, newRoots = [], gap, covers = [] } = await change(chain, issuedAt);
-  const ring = changed.succession === 'witnessed' ? await vouch(changed, chain) : changed;
+  const vouched = changed.succession === 'witnessed' ? await vouch(changed, chain) : changed;
+  const ring = withTiebreaker(vouched, chain.ring.document, [...signers, ...newRoots]);
   const publishByMs =
     file === undefined ? undefined : parseTimestamp(issuedAt) + DRAFT_DAYS * DAY_MS;
   const continuity = continuityAfter(chain.ring, issuedAt, publishByMs);

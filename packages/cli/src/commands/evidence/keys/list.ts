@@ -1,6 +1,6 @@
 /** `trustmonitor keys list` */
 import { rootFingerprint, type TrustedKeyRing } from '@trustmonitor/evidence';
-import type { RingKey } from '@trustmonitor/protocol';
+import { isTiebreaker, type RingKey } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
@@ -52,6 +52,7 @@ function columnsOf(ring: TrustedKeyRing, nowMs: number): Column<RingKey>[] {
 function stateOf(key: RingKey, ring: TrustedKeyRing, nowMs: number) {
   const { revokedAtLogSize } = key;
   const { end } = key.validFor;
+  if (isTiebreaker(key)) return { text: 'held by the root', colour: 'green' as const };
   if (revokedAtLogSize !== null) {
     return { text: `revoked from log entry ${revokedAtLogSize}`, colour: 'red' as const };
   }

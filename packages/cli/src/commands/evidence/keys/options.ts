@@ -31,13 +31,19 @@ export function withRoot(command: Command): Command {
 }
 
 export function withRootKey(command: Command): Command {
+  return withRootKeyFile(command).option(
+    '--draft <file>',
+    'write the signed version there, for other roots to sign as well',
+  );
+}
+
+export function withRootKeyFile(command: Command): Command {
   return withApi(command)
     .option('--root-key <file...>', 'root key files (keys/root.key in the data folder)')
     .option(
       '--passphrase-file <file>',
       'file whose first line is the root key’s passphrase; - for standard input',
-    )
-    .option('--draft <file>', 'write the signed version there, for other roots to sign as well');
+    );
 }
 
 /** Throws `config.invalid` without a file or a terminal. */

@@ -1,5 +1,5 @@
 /** `trustmonitor keys root` */
-import { rootFingerprint, withoutPin } from '@trustmonitor/evidence';
+import { rootFingerprint, withoutPin, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { decodeText, parserOf, RootFile } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { connectApi } from '@trustmonitor/cli-base/api/client';
@@ -66,6 +66,10 @@ async function rootFile(options: ApiOptions, { settings }: Context): Promise<Uin
 /** Pins the newest key ring that the local root file verifies. */
 async function pinnedFile(options: ApiOptions, { settings }: Context): Promise<Uint8Array> {
   const { root, ring } = await openChain(options, settings);
-  const keyring = { version: ring.version, digest: ring.digest };
-  return new TextEncoder().encode(`${JSON.stringify({ ...withoutPin(root), keyring })}\n`);
+  return new TextEncoder().encode(`${JSON.stringify(pinNewest(root, ring))}\n`);
 }
+
+export const pinNewest = (root: RootFile, { version, digest }: TrustedKeyRing): RootFile => ({
+  ...withoutPin(root),
+  keyring: { version, digest },
+});

@@ -5,6 +5,7 @@ import {
   MovedStartsResource,
   TrustMonitorError,
   isTrustMonitorError,
+  type LogGap,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -55,6 +56,27 @@ async function declareMovedStarts(options: ChangeOptions, context: Context): Pro
 /** Does nothing if the witnesses agree with the log. Throws `evidence.pending` if too few answer. */
 export async function continueLog(options: ChangeOptions, context: Context): Promise<void> {
   const { settings, terminal } = context;
+  const gap = await declareMissingEntries(options, context);
+  if (gap === null) {
+    terminal.say('The witnesses have seen nothing that the log lacks: no entries are missing.');
+    return;
+  }
+  if (isDeferred(options)) return;
+  const client = new LogClient(transportTo(await locateApi(options, settings)));
+  if (await growsBeyond(client, gap.kept.size)) {
+    terminal.say('The witnesses have cosigned the continued log. Evidence is available again.');
+    return;
+  }
+  terminal.say('The witnesses have not cosigned the continued log yet. Each agent’s log says why.');
+  context.exitCode = EXIT.failed;
+}
+
+/** Null if none are missing. */
+export async function declareMissingEntries(
+  options: ChangeOptions,
+  context: Context,
+): Promise<LogGap | null> {
+  const { settings, terminal } = context;
   const found = await askWitnesses(await connectApi(options, settings));
   const { gap, outdated, external, recovered } = found;
   if (recovered !== undefined) {
@@ -63,10 +85,7 @@ export async function continueLog(options: ChangeOptions, context: Context): Pro
     );
   }
   for (const line of stepsToRepeat(found, settings.commandName)) terminal.say(line);
-  if (gap === null) {
-    terminal.say('The witnesses have seen nothing that the log lacks: no entries are missing.');
-    return;
-  }
+  if (gap === null) return null;
   const client = new LogClient(transportTo(await locateApi(options, settings)));
   for (const lost of await lostIncidents(client, gap.records)) {
     terminal.say(`The witnesses gave back ${lostIncidentLine(lost)}`);
@@ -91,13 +110,7 @@ export async function continueLog(options: ChangeOptions, context: Context): Pro
   if (external.length > 0) {
     terminal.say(`Ask the operators of ${external.join(', ')} to reset their state for this log.`);
   }
-  if (isDeferred(options)) return;
-  if (await growsBeyond(client, gap.kept.size)) {
-    terminal.say('The witnesses have cosigned the continued log. Evidence is available again.');
-    return;
-  }
-  terminal.say('The witnesses have not cosigned the continued log yet. Each agent’s log says why.');
-  context.exitCode = EXIT.failed;
+  return gap;
 }
 
 function stepsToRepeat(
@@ -144,7 +157,7 @@ async function askWitnesses(api: ApiClient): Promise<LogGapResource> {
       'evidence.pending',
       'too few witnesses can say what they have seen',
       {
-        hint: `${steps.join(' and ')}, then run this again. If they cannot come back, see "If witnesses are lost permanently" in docs/log.md`,
+        hint: `${steps.join(' and ')}, then run this again. If they cannot come back, run "${['trustmonitor log unblock', ...silent].join(' ')}"`,
       },
     );
   }

@@ -15,13 +15,15 @@ import { renderAudit } from '@trustmonitor/auditor/audit/report';
 import { auditLog } from '@trustmonitor/auditor/audit/run';
 import { logCompareCommand } from './compare.ts';
 import { continueCommand } from './continue.ts';
+import { unblockCommand } from './unblock.ts';
 import { recomputeReports } from './recompute.ts';
 
 export function command(context: Context): Command {
   return new Command('log')
     .addCommand(auditCommand(context))
     .addCommand(logCompareCommand(context))
-    .addCommand(continueCommand(context));
+    .addCommand(continueCommand(context))
+    .addCommand(unblockCommand(context));
 }
 
 interface AuditOptions extends ApiDataOptions {

@@ -1,5 +1,10 @@
 /** Serves the transparency log in the layout of https://c2sp.org/tlog-tiles. */
-import { TILE_WIDTH, formatEntries, parseTilePath } from '@trustmonitor/evidence';
+import {
+  TILE_WIDTH,
+  addSignatureLines,
+  formatEntries,
+  parseTilePath,
+} from '@trustmonitor/evidence';
 import {
   CheckpointResource,
   Envelope,
@@ -9,6 +14,8 @@ import {
   PageQuery,
   Sha256Hex,
   Strict,
+  TiebreakInput,
+  TiebreakResource,
   TrustMonitorError,
   WitnessesResource,
 } from '@trustmonitor/protocol';
@@ -17,6 +24,7 @@ import type { Queryable } from '../../../platform/store/database.ts';
 import {
   selectCheckpointPage,
   selectNewestCheckpoint,
+  selectTied,
 } from '../../../platform/store/checkpoints.ts';
 import {
   selectLogEntries,
@@ -31,7 +39,9 @@ import { paginate } from '../../http/pagination.ts';
 import { noLog } from '../../../history/evidence/evidence.ts';
 import { findGap } from '../../../history/evidence/gap/find-gap.ts';
 import { selectRecoveredRecord } from '../../../history/evidence/log/gap-table.ts';
-import { measureWitnesses } from '../../../history/evidence/log/witness-margin.ts';
+import { completeTied } from '../../../history/evidence/log/tiebreak.ts';
+import { findRootKey } from '../../../fleet/regions/root-key.ts';
+import { measureWitnesses } from '../../../fleet/regions/witness-margin.ts';
 import { declareMovedStarts } from '../../../history/late-rounds/moved-starts.ts';
 import { requireAuditable } from '../../http/old-auditors.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
@@ -44,6 +54,7 @@ export function logRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
   gapRoute(app, context);
   witnessRoute(app, context);
+  tiebreakRoutes(app, context);
   const api = endpoints(app, 'log');
 
   api.get('/log/checkpoint', {
@@ -115,9 +126,42 @@ function witnessRoute(app: Router, context: ApiContext): void {
       const { database, transparency, keyRings, roster } = context;
       const newest = await selectNewestCheckpoint(database, { cosigned: true });
       const needed = await transparency?.witnessSet(database, newest?.size ?? 0);
-      return measureWitnesses(needed?.policies ?? [], keyRings.ring, (agent) =>
-        roster.isAlive(agent),
-      );
+      const isAlive = (agent: string): boolean => roster.isAlive(agent);
+      const hasRootKey = findRootKey(context) !== null;
+      return measureWitnesses(needed?.policies ?? [], keyRings.ring, isAlive, { hasRootKey });
+    },
+  });
+}
+
+function tiebreakRoutes(app: Router, context: ApiContext): void {
+  const { database, transparency } = context;
+  async function show(): Promise<TiebreakResource> {
+    if (transparency === null) throw noLog();
+    const newest = await selectNewestCheckpoint(database, { cosigned: true });
+    const tied = await selectTied(database);
+    return {
+      cosignedKeyring: await transparency.coveredVersion(database, newest?.size ?? 0),
+      tied: tied && { size: tied.size, note: addSignatureLines(tied.note, tied.lines) },
+    };
+  }
+  const api = endpoints(app, 'log');
+  api.get('/v1/log/tiebreak', {
+    scope: 'read',
+    operationId: 'getLogTiebreak',
+    summary: 'Get the checkpoint that waits for the root’s tiebreaker',
+    response: { 200: TiebreakResource },
+    handler: show,
+  });
+  api.post('/v1/log/tiebreak', {
+    scope: 'keys:write',
+    operationId: 'breakLogTie',
+    summary: 'Add the tiebreaker’s cosignature to that checkpoint',
+    body: TiebreakInput,
+    response: { 200: TiebreakResource },
+    handler: async ({ body, actor }) => {
+      if (transparency === null) throw noLog();
+      await completeTied(body, actor, transparency, context);
+      return show();
     },
   });
 }

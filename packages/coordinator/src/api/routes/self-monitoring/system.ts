@@ -122,7 +122,7 @@ async function storedOf(context: ApiContext): Promise<Stored> {
         ? null
         : {
             size: logSize,
-            witnesses: transparency.identity.policy.witnesses.length,
+            witnesses: transparency.identity.witnesses.length + transparency.identity.others.length,
             checkpoint: checkpoint && {
               size: checkpoint.size,
               ageSeconds: Math.max(0, checkpoint.ageSeconds),

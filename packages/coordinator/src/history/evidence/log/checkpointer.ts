@@ -19,12 +19,13 @@ import {
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { onWitnessReply, sendSeen, sendWitnessRequest, type Bus } from '@trustmonitor/bus';
-import type { WitnessReply } from '@trustmonitor/protocol';
+import { TIEBREAKER, type WitnessReply } from '@trustmonitor/protocol';
 import {
   insertCheckpoint,
   selectNewestCheckpoint,
   storeCosigned,
   updateRefused,
+  updateTied,
 } from '../../../platform/store/checkpoints.ts';
 import { selectLogTree } from '../../../platform/store/log.ts';
 import { HttpWitnesses } from './http-witnesses.ts';
@@ -72,6 +73,8 @@ export interface CheckpointerDeps extends TaskDeps, CalmDeps {
   readonly transparency: Pick<Transparency, 'signer' | 'witnessSet'>;
   /** Overrides the policy's URLs of public witnesses, by name. */
   readonly witnessUrls: ReadonlyMap<string, string>;
+  /** The tiebreaker's line, if a witness is revoked and this server has the root key. */
+  readonly standIn?: (note: string, witnessSet: WitnessSet) => string | null;
   /** Gives witnesses what a restore would lose. */
   readonly tail?: {
     handOver(witnesses: readonly Witness[], from: number, to: number): Promise<void>;
@@ -152,6 +155,7 @@ export class Checkpointer {
     try {
       const head = this.#pending;
       if (head !== null && this.#isDone(head)) await this.#publish(head);
+      else if (head !== null && this.#isOverdue(head)) await this.#giveUp(head);
       // Only batches have come since that head, and they wait for the next.
       const isQuiet =
         head !== null &&
@@ -166,14 +170,28 @@ export class Checkpointer {
 
   #isDone(head: PendingHead): boolean {
     const now = this.#deps.clock();
-    if (head.enoughAtMs === null) {
-      if (now - head.askedAtMs < COSIGN_TIMEOUT_MS) return false;
-      this.#deps.log.warn({ size: head.size }, 'too few witnesses answered; asking again');
-      this.#pending = null;
-      return false;
-    }
+    if (head.enoughAtMs === null) return false;
     const all = head.answered.size === head.witnessSet.witnesses.length;
     return all || now - Math.max(head.enoughAtMs, head.askedAtMs) >= LINGER_MS;
+  }
+
+  #isOverdue({ enoughAtMs, askedAtMs }: PendingHead): boolean {
+    return enoughAtMs === null && this.#deps.clock() - askedAtMs >= COSIGN_TIMEOUT_MS;
+  }
+
+  /** Leaves the head to the root's holder if only the tiebreaker is missing, and continues from one that was completed so. */
+  async #giveUp({ size, lines, witnessSet }: PendingHead): Promise<void> {
+    const { database, bus, log, tail } = this.#deps;
+    log.warn({ size }, 'too few witnesses answered; asking again');
+    this.#pending = null;
+    if (!isEnough(witnessSet, new Set([...lines.keys(), ...witnessSet.tiebreakers]))) return;
+    await updateTied(database, size, [...lines.values()]);
+    const newest = await selectNewestCheckpoint(database, { cosigned: true });
+    const from = this.#newestSize;
+    if (newest === null || newest.cosigned === null || newest.size <= from) return;
+    this.#newestSize = newest.size;
+    sendSeen(bus, { v: 1, note: newest.cosigned });
+    await tail?.handOver(witnessSet.witnesses, from, newest.size);
   }
 
   async #askAboutNewest(): Promise<void> {
@@ -202,6 +220,8 @@ export class Checkpointer {
     this.#pending = head;
     for (const [agent, size] of this.#late) this.#known.set(agent, size);
     this.#late.clear();
+    const standIn = this.#deps.standIn?.(note, witnessSet) ?? null;
+    if (standIn !== null) this.#takeLines(head, TIEBREAKER.agent, [standIn]);
     this.#askPublic(head);
     const reads: TileReads = new Map();
     for (let at = 0; at < witnessSet.witnesses.length; at += ASKED_AT_ONCE) {

@@ -14,13 +14,13 @@ import { witnessSetOf, logIdentityOf, type WitnessSet, type LogIdentity } from '
 export class Transparency {
   /** The log's own key. */
   readonly signer: Signer;
-  readonly #keyRings: Pick<KeyRings, 'ring' | 'root' | 'refresh'>;
+  readonly #keyRings: Pick<KeyRings, 'ring' | 'rereadRoot' | 'refresh'>;
   #known: { readonly version: number; readonly identity: LogIdentity } | null = null;
   /** The latest key ring version that its predecessor's witnesses have seen. */
   #seenVersion = 0;
   #sigstore: SigstoreInstance | null = null;
 
-  constructor(signer: Signer, keyRings: Pick<KeyRings, 'ring' | 'root' | 'refresh'>) {
+  constructor(signer: Signer, keyRings: Pick<KeyRings, 'ring' | 'rereadRoot' | 'refresh'>) {
     this.signer = signer;
     this.#keyRings = keyRings;
   }
@@ -40,17 +40,25 @@ export class Transparency {
    */
   async witnessSet(database: Queryable, cosignedSize: number): Promise<WitnessSet> {
     await this.#keyRings.refresh(database);
-    const { ring, root } = this.#keyRings;
+    const { ring } = this.#keyRings;
     const unseen = await this.#unseen(database, ring, cosignedSize);
-    const pinned = root.keyring?.version ?? 0;
-    const proven = unseen.length === 0 ? null : await selectRecoveredProofs(database);
+    if (unseen.length === 0) return witnessSetOf(this.identity, []);
+    const pinned = (await this.#keyRings.rereadRoot()).keyring?.version ?? 0;
+    const proven = await selectRecoveredProofs(database);
     const before = unseen.flatMap(({ previous, version }) =>
-      previous?.isWitnessed === true && version > pinned && !proven?.has(version) ? [previous] : [],
+      previous?.isWitnessed === true && version > pinned && !proven.has(version) ? [previous] : [],
     );
     return witnessSetOf(
       this.identity,
       before.map((one) => logIdentityOf(one, this.signer.kid)),
     );
+  }
+
+  /** The newest key ring version that a checkpoint of this size covers. */
+  async coveredVersion(database: Queryable, cosignedSize: number): Promise<number> {
+    await this.#keyRings.refresh(database);
+    const { ring } = this.#keyRings;
+    return ring.version - (await this.#unseen(database, ring, cosignedSize)).length;
   }
 
   /** Loaded on first use: few networks need it. */

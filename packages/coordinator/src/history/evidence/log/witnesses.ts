@@ -13,7 +13,7 @@ import {
   type WitnessPolicy,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError, isTiebreaker } from '@trustmonitor/protocol';
 
 export interface Witness {
   readonly agent: string;
@@ -31,6 +31,8 @@ export interface LogIdentity {
   readonly witnesses: readonly Witness[];
   /** Public witnesses, contacted over HTTP if their URL is known. */
   readonly others: readonly PolicyWitness[];
+  /** The root's tiebreaker, which nobody can ask. */
+  readonly tiebreaker: NoteKey | null;
 }
 
 /** Throws `keyring.invalid` if the key ring's policy does not name a log with this key. */
@@ -43,19 +45,33 @@ export function logIdentityOf(ring: TrustedKeyRing, logKid: string): LogIdentity
       hint: 'Give the coordinator the private key of the log that the policy names.',
     });
   }
-  const witnesses = policy.witnesses.flatMap(({ name, key }): Witness[] => {
+  const tiebreaker = policy.witnesses.find(({ key }) => {
+    const entry = ring.key(keyIdOf(key.publicKey));
+    return entry !== undefined && isTiebreaker(entry);
+  });
+  const asked = policy.witnesses.filter((one) => one !== tiebreaker);
+  const witnesses = asked.flatMap(({ name, key }): Witness[] => {
     const agent = ring.key(keyIdOf(key.publicKey))?.agent ?? null;
     return agent === null ? [] : [{ agent, name, key }];
   });
   const agents = new Set(witnesses.map(({ name }) => name));
-  const others = policy.witnesses.filter(({ name }) => !agents.has(name));
-  return { origin: log.name, logKey: log, policy, witnesses, others };
+  const others = asked.filter(({ name }) => !agents.has(name));
+  return {
+    origin: log.name,
+    logKey: log,
+    policy,
+    witnesses,
+    others,
+    tiebreaker: tiebreaker?.key ?? null,
+  };
 }
 
 /** The witnesses to ask about a head, and the policies to meet. */
 export interface WitnessSet extends Pick<LogIdentity, 'origin' | 'witnesses' | 'others'> {
   /** The latest ring's policy, and those whose witnesses have not yet seen the next ring. */
   readonly policies: readonly WitnessPolicy[];
+  /** The tiebreakers of those policies, by `nameOfKey`. */
+  readonly tiebreakers: readonly string[];
 }
 
 export function witnessSetOf(newest: LogIdentity, before: readonly LogIdentity[]): WitnessSet {
@@ -65,6 +81,9 @@ export function witnessSetOf(newest: LogIdentity, before: readonly LogIdentity[]
   return {
     origin: newest.origin,
     policies: all.map(({ policy }) => policy),
+    tiebreakers: all.flatMap(({ tiebreaker }) =>
+      tiebreaker === null ? [] : nameOfKey(tiebreaker),
+    ),
     witnesses: [...witnesses.values()],
     others: [...others.values()],
   };
