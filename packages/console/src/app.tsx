@@ -2,7 +2,6 @@
 import type { SessionResource } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
 import { SIGNED_OUT, getOptional, hasStatus, ApiProblem } from './api/client.ts';
-import { liveFeed } from './api/live.ts';
 import { asError } from './model/errors.ts';
 import { forgetUnsaved } from './model/unsaved.ts';
 import { navigate, usePath } from './navigation.tsx';
@@ -15,7 +14,7 @@ import { PageOf } from './page-of.tsx';
 import { lazyPart } from './parts/lazy.tsx';
 import { paths, routeOf } from './routes.ts';
 import {
-  SessionContext,
+  SignedIn,
   forgetSession,
   linkInUrl,
   signIn,
@@ -87,8 +86,7 @@ function Console() {
     return () => window.removeEventListener('hashchange', start);
   }, [state.is]);
   useEffect(() => {
-    if (state.is === 'signed-in') liveFeed.open();
-    else forgetSession();
+    if (state.is !== 'signed-in') forgetSession();
   }, [state.is]);
 
   switch (state.is) {
@@ -116,7 +114,7 @@ function Console() {
       );
     case 'signed-in':
       return (
-        <SessionContext value={state.session}>
+        <SignedIn session={state.session}>
           <Shell
             route={route}
             onSignOut={async () => {
@@ -129,7 +127,7 @@ function Console() {
               <PageOf route={route} />
             </Boundary>
           </Shell>
-        </SessionContext>
+        </SignedIn>
       );
   }
 }

@@ -1,13 +1,31 @@
 /** The signed-in user. */
 import type { Scope, Selectable, SessionInput, SessionResource } from '@trustmonitor/protocol';
-import { createContext, useContext } from 'react';
-import { hasStatus, remove, write, CONFIRMED } from './api/client.ts';
+import { createContext, useContext, useEffect, type ReactNode } from 'react';
+import { CONFIRMED, SIGNED_OUT, get, hasStatus, remove, write } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { clearVotes } from './api/region-votes.ts';
-import { clearCache } from './api/resource.ts';
+import { clearCache, followServer, useRead } from './api/resource.ts';
 import { hasScope } from './model/scopes.ts';
 
-export const SessionContext = createContext<SessionResource | null>(null);
+const SessionContext = createContext<SessionResource | null>(null);
+
+interface SignedInProps {
+  /** As it was at sign-in. */
+  readonly session: SessionResource;
+  readonly children: ReactNode;
+}
+
+/** The server closes the event stream when a role changes or the session ends, so the session is read again then. */
+export function SignedIn({ session, children }: SignedInProps) {
+  const { data, error, reload } = useRead('session', (signal) => get('/v1/session', signal));
+  useEffect(() => liveFeed.watch(reload), [reload]);
+  useEffect(followServer, []);
+  const hasEnded = hasStatus(error, 401);
+  useEffect(() => {
+    if (hasEnded) window.dispatchEvent(new Event(SIGNED_OUT));
+  }, [hasEnded]);
+  return <SessionContext value={data ?? session}>{children}</SessionContext>;
+}
 
 export function useSession(): SessionResource {
   const session = useContext(SessionContext);

@@ -1,19 +1,9 @@
 /** The console's single event stream, and hooks to subscribe to it. */
 import { route } from '@trustmonitor/client';
 import { useEffect, useEffectEvent, useSyncExternalStore } from 'react';
-import { SIGNED_OUT, get, hasStatus } from './client.ts';
 import { LiveFeed, type LiveState, type Source, type FeedEvent } from './feed.ts';
 import { canShare, sharedSource } from './shared-source.ts';
 import { served } from '../base.ts';
-
-function connect(): Source {
-  const source = canShare() ? sharedSource() : ownSource();
-  source.addEventListener('stream.ended', () => void noticeSignOut());
-  source.addEventListener('error', () => {
-    if (source.isClosed()) void noticeSignOut();
-  });
-  return source;
-}
 
 function ownSource(): Source {
   const source = new EventSource(served(route('/v1/events', { sample: true })));
@@ -26,13 +16,7 @@ function ownSource(): Source {
   };
 }
 
-/** Another tab may have signed out, or the token was revoked: show that immediately. */
-async function noticeSignOut(): Promise<void> {
-  const error = await get('/v1/session').catch((caught: unknown) => caught);
-  if (hasStatus(error, 401)) window.dispatchEvent(new Event(SIGNED_OUT));
-}
-
-export const liveFeed = new LiveFeed(connect);
+export const liveFeed = new LiveFeed(() => (canShare() ? sharedSource() : ownSource()));
 
 // Release the connection while the page is in the back/forward cache.
 window.addEventListener('pagehide', () => liveFeed.pause());

@@ -1,11 +1,12 @@
 /** API data for a component: loaded on mount, and reloaded on events. */
 import type { Address, Answer, Entry, ListPath, PathWith } from '@trustmonitor/client';
-import { useCallback, useEffect, useEffectEvent, useRef, useState } from 'react';
+import { useCallback, useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import type { Page } from '../model/paged.ts';
-import { get, getAll, send } from './client.ts';
+import { get, getAll, hasStatus, send } from './client.ts';
 import { asError } from '../model/errors.ts';
 import type { FeedEvent } from './feed.ts';
-import { useLive } from './live.ts';
+import { liveFeed, useLive } from './live.ts';
+import { gather } from './gather.ts';
 import { loadPart } from './part.ts';
 import { Reader, type Read } from './reader.ts';
 
@@ -18,7 +19,7 @@ export interface Resource<T> {
 export interface Refresh {
   /** The polling interval. */
   readonly everyMs?: number;
-  /** Reloads on matching events, and always on a stream reset. */
+  /** Reloads on matching events. Edits and stream resets reload every resource. */
   readonly on?: (event: FeedEvent) => boolean;
   /** For how long events are gathered into one reload, if that is longer than usual. */
   readonly settleMs?: number;
@@ -55,6 +56,31 @@ export function reloadAll(): void {
   for (const reload of mounted) reload();
 }
 
+const isEdit = ({ type }: FeedEvent): boolean => type.startsWith('resource.');
+
+/** Discovery and pipelines can edit all the time, and each reload costs a request for every resource. */
+const EDIT_GAP_MS = 3_000;
+
+/**
+ * Opens the event stream, and keeps every page up to date with edits that are made elsewhere. An edit can
+ * show anywhere: a renamed monitor is in incidents, silences and reports. Returns a function that stops it.
+ */
+export function followServer(): () => void {
+  const edits = gather(reloadAll, { settleMs: SETTLE_MS, gapMs: EDIT_GAP_MS });
+  const stopListening = liveFeed.listen((event) => {
+    if (isEdit(event)) edits.add();
+  });
+  liveFeed.open();
+  return () => {
+    stopListening();
+    edits.stop();
+  };
+}
+
+/** The server says that the resource is gone, or no longer the user's to see. Other failures pass. */
+const isWithdrawn = (error: unknown): boolean =>
+  [403, 404, 410].some((status) => hasStatus(error, status));
+
 /** `key` identifies the resource. Null loads nothing. */
 export function useRead<T>(key: string | null, read: Read<T>, refresh: Refresh = {}): Resource<T> {
   const [state, setState] = useState<{ key: string | null; data: T | null; error: Error | null }>({
@@ -76,9 +102,10 @@ export function useRead<T>(key: string | null, read: Read<T>, refresh: Refresh =
       },
       onError: (error) => {
         const known = asError(error);
+        if (isWithdrawn(error)) cache.delete(key);
         setState((before) => ({
           key,
-          data: before.key === key ? before.data : null,
+          data: before.key === key && !isWithdrawn(error) ? before.data : null,
           error: known,
         }));
       },
@@ -107,24 +134,15 @@ export function useLastSeen<T>({ data }: Pick<Resource<T>, 'data'>): T | null {
 }
 
 function useRefresh({ everyMs, on, settleMs = 0, isCached }: Refresh, reload: () => void): void {
-  const timer = useRef<number | null>(null);
+  const events = useMemo(
+    () => gather(reload, { settleMs: Math.max(SETTLE_MS, settleMs) }),
+    [reload, settleMs],
+  );
+  // A run that is due after the component has gone finds no reader, and does nothing.
   useLive((event) => {
-    if (isCached === false) return;
-    if (event.type !== 'reset' && on?.(event) !== true) return;
-    timer.current ??= window.setTimeout(
-      () => {
-        timer.current = null;
-        reload();
-      },
-      Math.max(SETTLE_MS, settleMs),
-    );
+    if (isCached === false || isEdit(event)) return;
+    if (event.type === 'reset' || on?.(event) === true) events.add();
   });
-  useEffect(() => {
-    return () => {
-      if (timer.current !== null) window.clearTimeout(timer.current);
-      timer.current = null;
-    };
-  }, []);
   useEffect(() => {
     if (everyMs === undefined) return;
     // A hidden page is reloaded when it becomes visible.

@@ -11,7 +11,7 @@ export type FromWorker =
   | { readonly is: 'error'; readonly isClosed: boolean }
   | { readonly is: 'event'; readonly name: string; readonly data: string };
 
-const NAMES = ['stream.reset', 'stream.ended', ...LIVE_EVENT_TYPES];
+const NAMES = ['stream.reset', ...LIVE_EVENT_TYPES];
 
 let isBroken = false;
 

@@ -77,6 +77,8 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
       // Register this first, so that the slot is freed even if the code below fails.
       stream.onClose(() => streams.delete(stream));
       stream.endWith(permission, ({ message }) => sseEvent('stream.ended', { reason: message }));
+      // The listener reconnects, and then gets the events of its new role.
+      permission?.onChange(() => stream.end());
       const lastId = headers['last-event-id'] ?? '';
       const start = await startOf(stream, feed, lastId).catch((error: unknown) => {
         stream.readable.destroy();

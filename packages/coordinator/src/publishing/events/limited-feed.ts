@@ -18,11 +18,12 @@ export function limitedFeed(
     const own = await reach.among(db, [...new Set(named)]);
     const isAnyRegional = events.some(({ event }) => event.type.startsWith('region.'));
     const hidden = isAnyRegional ? await listHiddenRegions(db, reach) : new Set();
-    return events.filter(({ event }) =>
-      'monitor' in event
-        ? own.has(event.monitor)
-        : event.type.startsWith('region.') && 'region' in event && !hidden.has(event.region),
-    );
+    return events.filter(({ event }) => {
+      if ('monitor' in event) return own.has(event.monitor);
+      // A new key ring tells that regions or agents have changed, and names none.
+      if ('resource' in event) return event.kind === 'keyring';
+      return event.type.startsWith('region.') && 'region' in event && !hidden.has(event.region);
+    });
   };
   return {
     position: () => feed.position(),

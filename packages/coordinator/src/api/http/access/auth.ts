@@ -88,7 +88,7 @@ export function requireTokens(app: FastifyInstance, context: ApiContext): void {
       scopes,
       teamRoles: token.teamRoles,
     };
-    request.permission = permissions.hold(grant, reply);
+    request.permission = permissions.hold(grant, token.scopes, reply);
   });
   guardTeams(app, (request) => databaseFor(request, context));
 }

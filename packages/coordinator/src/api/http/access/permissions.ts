@@ -24,9 +24,18 @@ export class Permission {
   // Not an AbortSignal, which is costly to create for every request.
   readonly #listeners: ((reason: Error) => void)[] = [];
   #endReason: Error | null = null;
+  /** All that the caller had when the request began, needed or not. */
+  readonly #scopes: readonly string[];
+  #onChange: (() => void) | null = null;
 
-  constructor(grant: Grant) {
+  constructor(grant: Grant, scopes: readonly string[]) {
     this.grant = grant;
+    this.#scopes = scopes;
+  }
+
+  /** Calls `listener` if the caller gains or loses a scope, and the request may still go on. */
+  onChange(listener: () => void): void {
+    this.#onChange = listener;
   }
 
   onEnd(listener: (reason: Error) => void): void {
@@ -45,7 +54,12 @@ export class Permission {
 
   check(valid: ValidGrants): void {
     const reason = endOf(this.grant, valid);
-    if (reason === null || this.#endReason !== null) return;
+    if (this.#endReason !== null) return;
+    if (reason === null) {
+      const scopes = new Set(valid.tokens.get(this.grant.token)?.scopes);
+      if (scopes.symmetricDifference(new Set(this.#scopes)).size > 0) this.#onChange?.();
+      return;
+    }
     this.#endReason = reason;
     for (const listener of this.#listeners) listener(reason);
   }
@@ -58,8 +72,8 @@ export class Permissions extends BackgroundJob<Pick<TaskDeps, 'database' | 'log'
   #older = new Set<Permission>();
 
   /** Tracks a request until its response is sent, and ends it if the permission ends first. */
-  hold(grant: Grant, reply: FastifyReply): Permission {
-    const permission = new Permission(grant);
+  hold(grant: Grant, scopes: readonly string[], reply: FastifyReply): Permission {
+    const permission = new Permission(grant, scopes);
     this.#held.add(permission);
     reply.raw.on('close', () => this.#held.delete(permission));
     permission.onEnd((reason) => end(reply, reason));
