@@ -1,5 +1,5 @@
 /** The server's refusals, with their fields as the forms name them. */
-import { fieldWords, type Problem } from '@trustmonitor/protocol';
+import { fieldWords, isOutdated, type Problem } from '@trustmonitor/protocol';
 import { asFields, namesIn } from './fields.ts';
 
 /** A personal channel is sent under `channel`, which its form does not show. */
@@ -15,11 +15,11 @@ const POINTER = /(?<![^\s(])\/[A-Za-z][^\s:,;)]*(?<!\.)/g;
  * what was `sent`, unless the user wrote it.
  */
 export function refusalWords(
-  { detail = '', hint = '', errors = [] }: Partial<Problem>,
+  { code = '', detail = '', hint = '', errors = [] }: Partial<Problem>,
   sent?: unknown,
 ) {
-  if (detail.endsWith('has changed since it was read')) {
-    const message = `Someone has ${hint.includes('ETag') ? 'changed' : 'deleted'} this since you opened it.`;
+  if (isOutdated(code, errors)) {
+    const message = 'Someone has changed or deleted this since you opened it.';
     return { message, hint: 'Nothing was saved. Reload the page.', faults: [] };
   }
   const isField = (path: string): boolean =>

@@ -213,14 +213,17 @@ test('an SLO round-trips to its input', () => {
   expect(writtenSloOf(slo)).toEqual(given);
 });
 
-test.each([
-  ['"2"', 'changed'],
-  [null, 'deleted'],
-])('an edit that meets the version %s says that someone has %s it', (etag, what) => {
-  const refuse = () => requireUnchanged({ 'if-match': '"1"' }, etag, 'shop');
-  const { message: detail, hint = '' } = attempt(refuse) as TrustMonitorError;
-  expect(refusalWords({ detail, hint })).toMatchObject({
-    message: `Someone has ${what} this since you opened it.`,
-    hint: 'Nothing was saved. Reload the page.',
-  });
-});
+test.each(['"2"', null])(
+  'an edit that meets the version %s says so in the console’s words',
+  (etag) => {
+    const refuse = () => requireUnchanged({ 'if-match': '"1"' }, etag, 'shop');
+    const { code, fields } = attempt(refuse) as TrustMonitorError;
+    expect(refusalWords({ code, detail: 'any words', errors: [...fields] })).toMatchObject({
+      message: 'Someone has changed or deleted this since you opened it.',
+      hint: 'Nothing was saved. Reload the page.',
+    });
+    expect(refusalWords({ code, detail: 'shop already exists' }).message).toBe(
+      'shop already exists',
+    );
+  },
+);

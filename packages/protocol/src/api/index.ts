@@ -44,6 +44,7 @@ export * from './owner.ts';
 export * from './plan.ts';
 export * from './resource-kinds.ts';
 export * from './problem.ts';
+export * from './outdated.ts';
 export * from './rounds.ts';
 export * from './session.ts';
 export * from './silences.ts';

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { at, knownKeys } from '@trustmonitor/import/monitors-file';
 import {
+  isOutdated,
   isTrustMonitorError,
   MONITOR_KIND,
   TrustMonitorError,
@@ -239,7 +240,7 @@ function listChanges(
 }
 
 function adviseAgain(error: unknown): never {
-  if (!isTrustMonitorError(error, 'conflict') || !error.hint?.includes('ETag')) throw error;
+  if (!isTrustMonitorError(error, 'conflict') || !isOutdated(error.code, error.fields)) throw error;
   const hint = 'nothing was changed: see what somebody else has done, and run the command again';
   throw new TrustMonitorError('conflict', error.message, { hint });
 }

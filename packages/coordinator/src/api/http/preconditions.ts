@@ -1,5 +1,5 @@
 /** `If-Match` and `If-None-Match` (RFC 9110 section 13), which prevent lost updates. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { IF_MATCH_POINTER, TrustMonitorError } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import type { IncomingHttpHeaders } from 'node:http';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
@@ -34,8 +34,10 @@ export function requireUnchanged(
     });
   }
   if (etag !== null && namesVersion(match, etag)) return;
-  throw new TrustMonitorError('conflict', `${what} has changed since it was read`, {
+  const message = `${what} has changed since it was read`;
+  throw new TrustMonitorError('conflict', message, {
     hint: etag === null ? 'It does not exist.' : `Its ETag is ${etag}: read it again, then write.`,
+    fields: [{ pointer: IF_MATCH_POINTER, detail: message }],
   });
 }
 
