@@ -1,6 +1,5 @@
 /** The weekly digest's recipients and delivery status. */
 import type { Channel, WeeklyDigestInput } from '@trustmonitor/protocol';
-import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
@@ -13,6 +12,7 @@ import { useMay } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
 import { faultsOf } from '../parts/written-fields.tsx';
 import { Picker } from '../parts/picker.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
 
 export function DigestSection({ channels }: { readonly channels: readonly Channel[] }) {
   const mayWrite = useMay('channels:write');
@@ -58,33 +58,36 @@ interface FormProps {
 }
 
 function DigestForm({ spec, senders, onSaved }: FormProps) {
-  const [to, setTo] = useState(spec?.to ?? []);
-  const [chosen, choose] = useState(spec?.channel);
+  const form = useUnsaved('digest', { to: spec?.to ?? [], chosen: spec?.channel ?? '' });
+  const { to, chosen } = form.values;
   const channel = senders.find((id) => id === chosen) ?? senders[0] ?? '';
   const act = useAction();
   const submit = act.onSubmit(async () => {
     await (to.length === 0 ? remove('/v1/digest') : write('PUT', '/v1/digest', { channel, to }));
     showToast(to.length === 0 ? 'Weekly digest turned off.' : 'Weekly digest saved.');
+    form.reset();
     onSaved();
   });
   return (
-    <form className="form-row" onSubmit={submit} onInput={act.clear}>
-      <Picker
-        label="Recipients"
-        hint="Press Enter to add another. Leave empty to turn it off."
-        value={to}
-        onValue={setTo}
-        fault={faultsOf(act.error)('/to') ?? act.error?.message ?? null}
-      />
-      <Select
-        label="Email channel"
-        value={channel}
-        options={senders.map((id) => [id, id])}
-        onValue={choose}
-      />
-      <button type="submit" disabled={act.isBusy}>
-        Save digest
-      </button>
-    </form>
+    <>
+      {form.notice}
+      <form key={form.resets} className="form-row" onSubmit={submit} onInput={act.clear}>
+        <Picker
+          label="Recipients"
+          hint="Press Enter to add another. Leave empty to turn it off."
+          {...form.field('to')}
+          fault={faultsOf(act.error)('/to') ?? act.error?.message ?? null}
+        />
+        <Select
+          label="Email channel"
+          value={channel}
+          options={senders.map((id) => [id, id])}
+          onValue={form.field('chosen').onValue}
+        />
+        <button type="submit" disabled={act.isBusy}>
+          Save digest
+        </button>
+      </form>
+    </>
   );
 }

@@ -4,7 +4,7 @@ import { Unchecked, write } from '../api/client.ts';
 import { useClients } from '../parts/use-clients.ts';
 import { reloadAll } from '../api/resource.ts';
 import { ChannelInput } from '../channels/channel-input.tsx';
-import { fieldsOf, kinds } from '../channels/channels.ts';
+import { fieldsOf, isSecretField, kinds } from '../channels/channels.ts';
 import { isSelectableGroup } from '../model/selector.ts';
 import { toggled } from '../model/sets.ts';
 import { showToast } from '../model/toast.ts';
@@ -13,13 +13,14 @@ import { useAction } from '../parts/act.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
 import { Dialog } from '../parts/dialog.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
-import { Cancel, useFields, type Bind } from '../parts/form.tsx';
+import { Cancel, type Bind } from '../parts/form.tsx';
 import { Picker } from '../parts/picker.tsx';
 import { faultsOf } from '../parts/written-fields.tsx';
 import { paths } from '../routes.ts';
 import type { Parts } from './client-parts.ts';
 import { ClientPreview } from './client-preview.tsx';
 import { nameOf, planSetUp, type Part, type SetUp, type Target } from './set-up-plan.ts';
+import { useUnsaved } from '../parts/unsaved.tsx';
 
 interface Props {
   readonly target: Target;
@@ -82,14 +83,18 @@ function useSetUp({ target, parts, missing }: Props) {
     .filter(({ type, only }) => type === 'email' && only === undefined)
     .map(({ id }) => id);
   const possible = missing.filter((part) => part !== 'report' || mailers.length > 0);
-  const { values, field } = useFields<SetUp>({
+  const initial: SetUp = {
     chosen: possible,
     type: 'slack',
     texts: {},
     title: nameOf(target).slice(0, 100),
     mailer: mailers[0] ?? '',
     recipients: [],
+  };
+  const form = useUnsaved(`set-up of ${nameOf(target)}`, initial, {
+    isSecret: ([part, type = '', name = '']) => part === 'texts' && isSecretField(type, name),
   });
+  const { values } = form;
   const chosen = possible.filter((part) => values.chosen.includes(part));
   const existing = {
     channel: channels,
@@ -98,12 +103,14 @@ function useSetUp({ target, parts, missing }: Props) {
     client: clients.flatMap((some) => some ?? []),
   };
   const plan = planSetUp(target, { ...values, chosen }, existing);
-  return { values, field, mailers, possible, chosen, plan };
+  return { form, mailers, possible, chosen, plan };
 }
 
 function SetUpForm(props: Props) {
-  const { target, missing, onClose } = props;
-  const { values, field, mailers, possible, chosen, plan } = useSetUp(props);
+  const { target, missing } = props;
+  const { form, mailers, possible, chosen, plan } = useSetUp(props);
+  const { values, field } = form;
+  const onClose = form.discardAnd(props.onClose);
   const [testsFirst, setTestsFirst] = useState(true);
   const act = useAction();
   const errorAt = faultsOf(act.error);
@@ -120,7 +127,13 @@ function SetUpForm(props: Props) {
   });
   return (
     <div>
-      <form className="editor-form" onSubmit={act.onSubmit(submit)} onInput={act.clear}>
+      <form
+        key={form.resets}
+        className="editor-form"
+        onSubmit={act.onSubmit(submit)}
+        onInput={act.clear}
+      >
+        {form.notice}
         <PartFields label="Notify them of outages" {...choice('channel')}>
           <ChannelFields field={field} errorAt={errorAt} />
           <Checkbox

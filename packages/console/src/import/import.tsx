@@ -9,6 +9,9 @@ import { PASTED, readFiles, type Source } from './read-files.ts';
 import { useAction } from '../parts/act.tsx';
 import { Facts, ErrorMessage, PageHead, Section } from '../parts/basics.tsx';
 import { ImportReview } from './review.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
+import { navigate } from '../navigation.tsx';
+import { paths } from '../routes.ts';
 
 const FILES = [
   { name: 'TrustMonitor', value: 'Monitors files, with the logos and schemas that they name' },
@@ -35,10 +38,13 @@ const FILES = [
 export function ImportPage() {
   const [read, setRead] = useState<{ source: Source; existing: Existing } | null>(null);
   const [own, setOwn] = useState<OwnFiles | null>(null);
-  const [pasted, setPasted] = useState('');
+  // A pasted configuration can hold passwords.
+  const form = useUnsaved('import', { list: '' }, { isSecret: () => true });
+  const pasted = form.values.list;
   const act = useAction();
-  if (own !== null) return <OwnReview files={own} onCancel={() => setOwn(null)} />;
-  if (read !== null) return <ImportReview {...read} onCancel={() => setRead(null)} />;
+  const done = form.discardAnd(() => navigate(paths.overview));
+  if (own !== null) return <OwnReview files={own} onDone={done} onCancel={() => setOwn(null)} />;
+  if (read !== null) return <ImportReview {...read} onDone={done} onCancel={() => setRead(null)} />;
   const choose = (files: readonly File[]): void =>
     act.run(async () => {
       const found = await findOwnFiles(files).catch(withHint);
@@ -76,6 +82,7 @@ export function ImportPage() {
           choose([new File([pasted], PASTED)]);
         }}
       >
+        {form.notice}
         <label className="field">
           Or paste URLs, host names or rows of a spreadsheet
           <textarea
@@ -83,7 +90,7 @@ export function ImportPage() {
             spellCheck={false}
             placeholder={'https://shop.example/\nblog.example'}
             value={pasted}
-            onChange={({ target }) => setPasted(target.value)}
+            onChange={({ target }) => form.change({ list: target.value })}
           />
         </label>
         <button type="submit" disabled={act.isBusy || pasted.trim() === ''}>

@@ -16,11 +16,9 @@ import { ApiProblem, Unchecked, write } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
 import { Difference } from '../changes/changes.tsx';
 import { showToast } from '../model/toast.ts';
-import { navigate } from '../navigation.tsx';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage, PageHead, Section } from '../parts/basics.tsx';
 import { Table } from '../parts/basics.tsx';
-import { paths } from '../routes.ts';
 import { loadOwnFiles, type OwnFiles } from './own-files.ts';
 import { MissingValues } from './review.tsx';
 
@@ -28,10 +26,11 @@ const MAX_FAULTS = 20;
 
 interface ReviewProps {
   readonly files: OwnFiles;
+  readonly onDone: () => void;
   readonly onCancel: () => void;
 }
 
-export function OwnReview({ files, onCancel }: ReviewProps) {
+export function OwnReview({ files, onDone, onCancel }: ReviewProps) {
   const [env, setEnv] = useState<Readonly<Record<string, string>>>({});
   // A key of its own for each reading, so that no earlier plan is shown for it.
   const read = useMemo(
@@ -56,7 +55,7 @@ export function OwnReview({ files, onCancel }: ReviewProps) {
         onValue={(name, value) => setEnv(env[name] === value ? env : { ...env, [name]: value })}
       />
       {read.ok ? (
-        <Plan key={read.key} id={read.key} loaded={read.loaded} />
+        <Plan onDone={onDone} key={read.key} id={read.key} loaded={read.loaded} />
       ) : (
         <Faults faults={read.faults} />
       )}
@@ -80,14 +79,19 @@ function Faults({ faults }: { readonly faults: readonly Fault[] }) {
   );
 }
 
-function Plan({ id, loaded }: { readonly id: string; readonly loaded: LoadedMonitors }) {
+interface PlanProps extends Pick<ReviewProps, 'onDone'> {
+  readonly id: string;
+  readonly loaded: LoadedMonitors;
+}
+
+function Plan({ id, loaded, onDone }: PlanProps) {
   const send = async (path: '/v1/plan' | '/v1/apply'): Promise<PlanResult> =>
     withMovedOwners(await write('POST', path, new Unchecked(loaded.body)), loaded.body);
   const plan = useRead(id, () => send('/v1/plan'));
   const act = useAction();
   const apply = async (): Promise<void> => {
     showToast(`Applied: ${summarise(await send('/v1/apply'), true)}.`);
-    navigate(paths.overview);
+    onDone();
   };
   const error = act.error ?? plan.error;
   const faults = error instanceof ApiProblem ? faultsOfRefusal(error, loaded) : null;

@@ -16,11 +16,9 @@ import type { Source } from './read-files.ts';
 import { asError } from '../model/errors.ts';
 import { toggled } from '../model/sets.ts';
 import { plural } from '../model/words.ts';
-import { navigate } from '../navigation.tsx';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage, PageHead, Section } from '../parts/basics.tsx';
 import { Checkbox } from '../parts/field.tsx';
-import { paths } from '../routes.ts';
 import { ImportTable, SKIPPED } from './table.tsx';
 import { showToast } from '../model/toast.ts';
 import { Folded } from '../parts/fold.tsx';
@@ -28,6 +26,7 @@ import { Folded } from '../parts/fold.tsx';
 interface ReviewProps {
   readonly source: Source;
   readonly existing: Existing;
+  readonly onDone: () => void;
   readonly onCancel: () => void;
 }
 
@@ -39,7 +38,7 @@ function useToggles(): [ReadonlySet<string>, (id: string) => void] {
 const kept = <T,>(all: readonly Candidate<T>[], leftOut: ReadonlySet<string>): Candidate<T>[] =>
   all.filter(({ id, state }) => state === 'ready' && !leftOut.has(id));
 
-export function ImportReview({ source, existing, onCancel }: ReviewProps) {
+export function ImportReview({ source, existing, onDone, onCancel }: ReviewProps) {
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
   const [noMonitors, toggleMonitor] = useToggles();
   const [noChannels, toggleChannel] = useToggles();
@@ -66,7 +65,7 @@ export function ImportReview({ source, existing, onCancel }: ReviewProps) {
               type="button"
               className="primary"
               disabled={act.isBusy || plan.monitors.length === 0}
-              onClick={() => act.run(() => apply(plan, chosen, chosenPages, source))}
+              onClick={() => act.run(() => apply(plan, chosen, chosenPages, source).then(onDone))}
             >
               Import {plural(plan.monitors.length, 'monitor')}
             </button>
@@ -188,7 +187,6 @@ async function apply(
     sentences.push(`Their history is incomplete: ${asError(error).message}.`),
   );
   showToast(sentences.join(' '));
-  navigate(paths.overview);
 }
 
 /** Throws for those that have no place, after it has added the others. */

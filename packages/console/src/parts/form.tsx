@@ -1,10 +1,7 @@
 /** Forms: their values, and submitting them. */
 import { createContext, useContext, useState, type ComponentProps, type ReactNode } from 'react';
-import { loadFileFormat } from '../api/part.ts';
-import type { Fields } from '../model/fields.ts';
 import { useAction } from './act.tsx';
 import { ErrorMessage } from './basics.tsx';
-import { TextArea } from './field.tsx';
 
 /** The props that connect an input to one of a form's values. */
 export type Bind<T> = <K extends keyof T>(
@@ -14,6 +11,7 @@ export type Bind<T> = <K extends keyof T>(
   readonly onValue: (value: T[K]) => void;
 };
 
+/** For a word or two, and for signing in. Longer input is kept by `useUnsaved`. */
 export function useFields<T extends object>(initial: T) {
   const [values, setValues] = useState(initial);
   const field: Bind<T> = (name) => ({
@@ -68,49 +66,5 @@ export function Cancel({ onClick }: { readonly onClick: (() => void) | undefined
     <button type="button" onClick={onClick}>
       Cancel
     </button>
-  );
-}
-
-interface YamlProps {
-  readonly label: string;
-  readonly hint: ReactNode;
-  /** The current text; empty for a new item. */
-  readonly text: string;
-  readonly example: string;
-  readonly action: string;
-  /** Receives the parsed YAML; empty text is an empty mapping. */
-  readonly save: (written: Fields) => Promise<void>;
-  /** Adds a Cancel button. */
-  readonly onCancel?: () => void;
-}
-
-/** Edits structured data as YAML. */
-export function YamlForm(props: YamlProps) {
-  const { label, hint, text: before, example, action, save, onCancel } = props;
-  const [text, setText] = useState(before);
-  const submit = async (): Promise<void> => {
-    const { fromYaml } = await loadFileFormat();
-    await save(text.trim() === '' ? {} : fromYaml(text));
-    if (before === '') setText('');
-  };
-  return (
-    <ActionForm className="yaml-form" work={submit}>
-      <TextArea
-        label={label}
-        value={text}
-        onValue={setText}
-        rows={Math.min(20, Math.max(6, text.split('\n').length + 1))}
-        hint={hint}
-      />
-      <div className="form-row">
-        <Submit disabled={text === before}>{action}</Submit>
-        {text === '' && (
-          <button type="button" onClick={() => setText(example)}>
-            Insert example
-          </button>
-        )}
-        <Cancel onClick={onCancel} />
-      </div>
-    </ActionForm>
   );
 }

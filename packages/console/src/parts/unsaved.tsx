@@ -66,6 +66,11 @@ export function useUnsaved<T extends object>(name: string, initial: T, options: 
     field,
     change,
     reset,
+    /** For a form that closes, saved or cancelled. */
+    discardAnd: (then: () => void) => (): void => {
+      reset();
+      then();
+    },
     resets,
     notice,
     requireCurrent,

@@ -19,6 +19,7 @@ import { periodInWords, type Period } from './months.ts';
 import { whenWitnessed } from '../evidence/download.ts';
 import { presentationOf, type Subject } from './requests.ts';
 import { changeSla, hasTerms } from './sla-requests.ts';
+import { useUnsaved } from '../parts/unsaved.tsx';
 
 interface Props {
   readonly subject: Subject;
@@ -63,9 +64,13 @@ export function EmailNow(props: Props) {
   );
 }
 
-function SendForm({ subject, list: { from, to, data }, monthly, onSigned, onClose }: Props) {
+function SendForm({ subject, list: { from, to, data }, monthly, onSigned, ...props }: Props) {
   const mayEdit = useMay('monitors:write');
-  const [draft, setDraft] = useState<ReportEmail>(monthly?.sla?.spec.email ?? NO_EMAIL);
+  const form = useUnsaved(`email of ${JSON.stringify(subject)}`, {
+    email: monthly?.sla?.spec.email ?? NO_EMAIL,
+  });
+  const { value: draft, onValue: setDraft } = form.field('email');
+  const onClose = form.discardAnd(props.onClose);
   const [isMonthly, setMonthly] = useState(false);
   const [outcomes, setOutcomes] = useState<readonly ReportEmailOutcome[]>([]);
   const send = async (email: ReportEmail): Promise<void> => {
@@ -86,7 +91,8 @@ function SendForm({ subject, list: { from, to, data }, monthly, onSigned, onClos
     onClose();
   };
   return (
-    <EmailForm value={draft} onValue={setDraft} work={send}>
+    <EmailForm key={form.resets} value={draft} onValue={setDraft} work={send}>
+      {form.notice}
       {monthly !== null && mayEdit && (
         <div>
           <Checkbox label="Also send it every month" checked={isMonthly} onCheck={setMonthly} />

@@ -1,6 +1,5 @@
 /** Who gets the report of a monitor or a group every month, when the next goes out, and what was sent. */
 import type { MonitorResource, ReportEmail, SlaResource } from '@trustmonitor/protocol';
-import { useState } from 'react';
 import { RevealedByMonitors } from '../evidence/revealed.tsx';
 import { showToast } from '../model/toast.ts';
 import { ActionButton } from '../parts/act.tsx';
@@ -14,6 +13,7 @@ import { presentationOf, type Subject } from './requests.ts';
 import { changeSla, hasTerms } from './sla-requests.ts';
 import { serverNow } from '../model/server-time.ts';
 import { CONFIRMED } from '../api/client.ts';
+import { useUnsaved } from '../parts/unsaved.tsx';
 
 interface Props {
   readonly subject: Subject;
@@ -31,7 +31,11 @@ export const describeNext = (sla: SlaResource | null, zone = 'UTC'): string =>
 export function MonthlyEmail({ subject, monitors, sla, onSaved }: Props) {
   const [mayEdit, mayEmail] = [useMay('monitors:write'), useMay('channels:write')];
   const stored = sla?.spec.email;
-  const [draft, setDraft] = useState<ReportEmail | null>(null);
+  const form = useUnsaved<{ email: ReportEmail | null }>(
+    `monthly email of ${JSON.stringify(subject)}`,
+    { email: null },
+  );
+  const { value: draft, onValue: setDraft } = form.field('email');
   const save = async (email: ReportEmail): Promise<void> => {
     await changeSla(subject, (spec) => ({
       ...(sla === null && presentationOf(subject.timezone, subject.statusPage)),
@@ -39,7 +43,7 @@ export function MonthlyEmail({ subject, monitors, sla, onSaved }: Props) {
       email,
     }));
     showToast('Monthly email saved.');
-    setDraft(null);
+    form.reset();
     onSaved();
   };
   const stop = () =>
@@ -55,10 +59,11 @@ export function MonthlyEmail({ subject, monitors, sla, onSaved }: Props) {
     >
       {draft !== null ? (
         <EmailForm value={draft} onValue={setDraft} work={save}>
+          {form.notice}
           {stored === undefined && <RevealedByMonitors monitors={monitors} />}
           <div className="actions">
             <Submit>Save recipients</Submit>
-            <Cancel onClick={() => setDraft(null)} />
+            <Cancel onClick={form.reset} />
           </div>
         </EmailForm>
       ) : (

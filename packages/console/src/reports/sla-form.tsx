@@ -9,7 +9,7 @@ import {
 import { duration } from '../model/words.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Checkbox, Field } from '../parts/field.tsx';
-import { ActionForm, Submit, useFields } from '../parts/form.tsx';
+import { ActionForm, Submit } from '../parts/form.tsx';
 import { ZoneSelect } from '../parts/zone-select.tsx';
 import { useMay } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
@@ -17,6 +17,7 @@ import { KeepResults } from './keep-results.tsx';
 import { presentationOf, type Reported } from './requests.ts';
 import { SenderSelect } from './sender.tsx';
 import { changeSla } from './sla-requests.ts';
+import { useUnsaved } from '../parts/unsaved.tsx';
 
 interface Draft {
   readonly credits: readonly { readonly below: string; readonly credit: string }[];
@@ -77,19 +78,26 @@ interface Props {
 
 export function SlaForm({ subject, monitor, spec, shown, senders, onSaved }: Props) {
   const mayWrite = useMay('monitors:write');
-  const { values, field } = useFields(draftOf(spec, shown));
+  const initial = draftOf(spec, shown);
+  const form = useUnsaved(`SLA of ${JSON.stringify(subject)}`, initial, {
+    version: spec && JSON.stringify(initial),
+  });
+  const { values, field } = form;
+  const done = form.discardAnd(onSaved);
   const removeTerms = () =>
     changeSla(subject, ({ email, timezone, statusPage }) =>
       email ? { credits: [], email, ...presentationOf(timezone, statusPage) } : null,
     );
   const save = async (): Promise<void> => {
+    form.requireCurrent();
     await changeSla(subject, ({ email }) => ({ ...specOf(values), ...(email && { email }) }));
     showToast('SLA saved.');
-    onSaved();
+    done();
   };
   return (
     <ActionForm work={save} hasErrorBelow>
-      <fieldset className="sla-form" disabled={!mayWrite}>
+      {form.notice}
+      <fieldset key={form.resets} className="sla-form" disabled={!mayWrite}>
         <Credits {...field('credits')} />
         <fieldset>
           <legend>Measurement</legend>
@@ -117,7 +125,7 @@ export function SlaForm({ subject, monitor, spec, shown, senders, onSaved }: Pro
                 className="danger"
                 // With a monthly email, the resource stays, so the server sees only an edit.
                 confirm={spec.email && 'Delete this SLA? Its monthly email stays.'}
-                work={() => removeTerms().then(onSaved)}
+                work={() => removeTerms().then(done)}
               >
                 Delete SLA
               </ActionButton>

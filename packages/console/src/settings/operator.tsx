@@ -1,6 +1,5 @@
 /** The name and logo under which reports, evidence, mail and status pages are sent. */
 import type { Operator } from '@trustmonitor/protocol';
-import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { showToast } from '../model/toast.ts';
@@ -9,6 +8,7 @@ import { Field } from '../parts/field.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
 import { useIsLimited, useMay } from '../session.tsx';
 import { LogoField } from '../status-pages/logo.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
 
 export function OperatorSection() {
   const read = useResource('/v1/operator');
@@ -33,8 +33,8 @@ function OperatorForm({
   readonly onSaved: () => void;
 }) {
   const [isAdmin, isLimited] = [useMay('admin'), useIsLimited()];
-  const [name, setName] = useState(stored.name ?? '');
-  const [logo, setLogo] = useState(stored.logo);
+  const form = useUnsaved('organisation', { name: stored.name ?? '', logo: stored.logo });
+  const { name, logo } = form.values;
   if (!isAdmin || isLimited)
     return (
       <p>
@@ -51,19 +51,20 @@ function OperatorForm({
       ...(logo !== undefined && { logo }),
     });
     showToast('Organisation saved.');
+    form.reset();
     onSaved();
   };
   return (
     <ActionForm work={save}>
+      {form.notice}
       <div className="form-row operator-fields">
         <Field
           label="Organisation"
           maxLength={100}
           required={logo !== undefined}
-          value={name}
-          onValue={setName}
+          {...form.field('name')}
         />
-        <LogoField label="Logo" logo={logo} onChange={setLogo} />
+        <LogoField label="Logo" logo={logo} onChange={form.field('logo').onValue} />
       </div>
       <div className="actions">
         <Submit>Save organisation</Submit>

@@ -15,6 +15,7 @@ import { plural } from '../model/words.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Checkbox, Select, TextArea } from '../parts/field.tsx';
 import { Folded } from '../parts/fold.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
 
 const loadReader = () => loadPart(() => import('./subscriber-table.ts'));
 
@@ -50,6 +51,7 @@ interface AddProps {
 export function AddSubscribers({ page: id, onAdded }: AddProps) {
   const [read, setRead] = useState<Read | null>(null);
   const [result, setResult] = useState<Submitted | null>(null);
+  const form = useUnsaved(`subscribers of ${id}`, { addresses: '' });
   const review = async (file: File, isForAll: boolean): Promise<void> => {
     setResult(null);
     setRead(await readTable(id, file, isForAll));
@@ -62,11 +64,15 @@ export function AddSubscribers({ page: id, onAdded }: AddProps) {
     );
     setResult(await done.finally(onAdded));
     setRead(null);
+    form.reset();
   };
   return (
-    <Folded title="Add subscribers">
+    <Folded title="Add subscribers" note={form.isChanged && 'draft'}>
       {read === null ? (
-        <Source onRead={review} />
+        <>
+          {form.notice}
+          <Source pasted={form.field('addresses')} onRead={review} />
+        </>
       ) : (
         <Review read={read} onChoose={setRead} onAdd={add} onCancel={() => setRead(null)} />
       )}
@@ -79,10 +85,15 @@ export function AddSubscribers({ page: id, onAdded }: AddProps) {
   );
 }
 
-function Source({ onRead }: { readonly onRead: (file: File, isForAll: boolean) => Promise<void> }) {
+interface SourceProps {
+  readonly pasted: { readonly value: string; readonly onValue: (text: string) => void };
+  readonly onRead: (file: File, isForAll: boolean) => Promise<void>;
+}
+
+function Source({ pasted, onRead }: SourceProps) {
   const id = useId();
   const [file, setFile] = useState<File | null>(null);
-  const [text, setText] = useState('');
+  const text = pasted.value;
   const [isForAll, setForAll] = useState(false);
   return (
     <>
@@ -96,7 +107,7 @@ function Source({ onRead }: { readonly onRead: (file: File, isForAll: boolean) =
         />
         <p className="hint">CSV or xlsx, such as the export of Statuspage</p>
       </div>
-      {file === null && <TextArea label="Or paste addresses" value={text} onValue={setText} />}
+      {file === null && <TextArea label="Or paste addresses" {...pasted} />}
       <div className="boxes">
         <Checkbox
           label="Notify them of everything, whatever components the table names"

@@ -19,6 +19,7 @@ import { DeclaredFields, type Scope } from './declared-fields.tsx';
 import { IMPACTS } from './labels.ts';
 import { UpdateList } from './updates.tsx';
 import { showToast } from '../model/toast.ts';
+import { useUnsaved } from '../parts/unsaved.tsx';
 
 export function DeclaredPage({ id }: { readonly id: string }) {
   const declared = useResource(route('/v1/declared-incidents/{id}', { id }), { everyMs: 15_000 });
@@ -129,15 +130,20 @@ function MeasuredRow({ id }: { readonly id: string }) {
 function EditForm({ incident, reload }: ShownProps) {
   const { id, page, impact, components, incidents } = incident;
   const path = route('/v1/declared-incidents/{id}', { id });
-  const [title, setTitle] = useState(incident.title);
-  const [scope, setScope] = useState<Scope>({ impact, components, incidents });
+  const stored: Scope = { impact, components, incidents };
+  const initial = { title: incident.title, scope: stored };
+  const form = useUnsaved(`declared incident ${id}`, initial, { version: JSON.stringify(initial) });
+  const { title, scope } = form.values;
+  const close = form.discardAnd(reload);
   const save = async (): Promise<void> => {
+    form.requireCurrent();
     await write('PATCH', path, { title, ...scope });
     showToast('Incident saved.');
-    reload();
+    close();
   };
   return (
     <ActionForm className="declare-form" work={save}>
+      {form.notice}
       <Field
         label="Title"
         hint="The status page shows that it was edited."
@@ -145,13 +151,12 @@ function EditForm({ incident, reload }: ShownProps) {
         autoFocus
         maxLength={150}
         dir="auto"
-        value={title}
-        onValue={setTitle}
+        {...form.field('title')}
       />
-      <DeclaredFields page={page} scope={scope} onChange={setScope} />
+      <DeclaredFields page={page} scope={scope} onChange={form.field('scope').onValue} />
       <div className="actions">
         <Submit>Save changes</Submit>
-        <Cancel onClick={reload} />
+        <Cancel onClick={close} />
         <ActionButton
           className="danger"
           work={() => remove(path).then(() => navigate(paths.incidents))}

@@ -10,7 +10,7 @@ import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { ClientTag } from '../parts/client.tsx';
-import { YamlForm } from '../parts/form.tsx';
+import { YamlForm } from './yaml-form.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { Ongoing, useOngoing } from './ongoing.tsx';
@@ -104,6 +104,7 @@ function PageList() {
           label={draft.id === null ? 'New page (YAML)' : `${draft.id} (YAML)`}
           hint="Without draft: true it is published as soon as it is saved, at /status/ and the id."
           text={draft.text}
+          version={draft.etag}
           example={EXAMPLE}
           action="Save page"
           save={(written) => save(draft, written).then(done)}

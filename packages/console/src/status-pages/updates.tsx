@@ -136,19 +136,29 @@ function UpdateRow({ update, mayWrite, reload }: RowProps & { readonly mayWrite:
 }
 
 function Correction({ update, reload }: RowProps) {
-  const [text, setText] = useState(update.text);
-  const [phase, setPhase] = useState(update.phase);
-  const [redact, setRedact] = useState(false);
+  const initial = { text: update.text, phase: update.phase, redact: false };
+  const form = useUnsaved(`correction of update ${update.id}`, initial, {
+    version: String(update.edits.length),
+  });
+  const { text, phase, redact } = form.values;
+  const close = form.discardAnd(reload);
   const save = async (): Promise<void> => {
+    form.requireCurrent();
     const body = { ...(text !== update.text && { text }), ...(phase && { phase }), redact };
     await write('PATCH', route('/v1/status-updates/{id}', { id: update.id }), body);
     showToast('Update corrected.');
-    reload();
+    close();
   };
   return (
     <ActionForm className="post-update grow" work={save}>
+      {form.notice}
       {phase !== null && phase !== 'postmortem' && (
-        <Choice label="Phase" value={phase} options={PROGRESS} onValue={setPhase} />
+        <Choice
+          label="Phase"
+          value={phase}
+          options={PROGRESS}
+          onValue={form.field('phase').onValue}
+        />
       )}
       <MarkdownArea
         label="Corrected update"
@@ -156,15 +166,18 @@ function Correction({ update, reload }: RowProps) {
         rows={Math.min(18, text.split('\n').length + 2)}
         required={update.text !== ''}
         autoFocus
-        value={text}
-        onValue={setText}
+        {...form.field('text')}
       />
       <div className="boxes">
-        <Checkbox label="Erase the earlier wording" checked={redact} onCheck={setRedact} />
+        <Checkbox
+          label="Erase the earlier wording"
+          checked={redact}
+          onCheck={form.field('redact').onValue}
+        />
       </div>
       <div className="actions">
         <Submit>Save changes</Submit>
-        <Cancel onClick={reload} />
+        <Cancel onClick={close} />
       </div>
     </ActionForm>
   );
