@@ -86,7 +86,24 @@ export function learnStandIn(typical: readonly Check[], earliest: readonly Check
   const hasSlowed = [...atFirst.regions].some(([region, { latencyUs }]) =>
     isLatencySlower(latencyUs, overall.regions.get(region)?.latencyUs ?? 0),
   );
-  return { ...(hasSlowed ? atFirst : overall), isStandIn: true };
+  const standIn = hasSlowed ? atFirst : overall;
+  const regions = new Map(standIn.regions);
+  for (const [region, own] of Map.groupBy(typical.filter(isTimed), (one) => one.region)) {
+    const around = findAroundSpell(own, regions.get(region)?.latencyUs ?? 0);
+    if (around.length >= MIN_AROUND_SPELL) regions.set(region, measureTimes(around));
+  }
+  return { ...standIn, regions, isStandIn: true };
+}
+
+/** So few checks show what is usual only if the rest are an order of magnitude slower. */
+const [MIN_AROUND_SPELL, SPELL_TIMES] = [2, 10];
+
+/** The far faster checks at both ends of a slow spell that fills most of a young monitor's life. */
+function findAroundSpell(checks: readonly Check[], medianUs: number): Check[] {
+  const isInSpell = ({ latencyUs }: Check): boolean =>
+    medianUs < Math.max(leastSlowUs(latencyUs ?? 0), (latencyUs ?? 0) * SPELL_TIMES);
+  const [first, last] = [checks.findIndex(isInSpell), checks.findLastIndex(isInSpell)];
+  return checks.filter((_, i) => i < first || i > last);
 }
 
 /** No check that is faster counts as slower than usual. */

@@ -2,7 +2,12 @@ import type { Phase } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { explainSums } from '../../src/look-back/explain-sums.ts';
 import { explainPeriod, type PeriodScene } from '../../src/look-back/explain.ts';
-import { learnStandIn, learnUsual, type Check } from '../../src/look-back/usual.ts';
+import {
+  isSlowerThanUsual,
+  learnStandIn,
+  learnUsual,
+  type Check,
+} from '../../src/look-back/usual.ts';
 
 const DISTANCE_US = { ap: 150_000, eu: 5_000, us: 60_000 };
 const REGIONS = ['ap', 'eu', 'us'] as const;
@@ -147,6 +152,19 @@ test('a period that is compared with itself is never called usual, and shows a l
   for (const isSlow of [inSpell, (_: Check, i: number) => i >= 20, (_: Check, i: number) => i < 30])
     expect(alone(makeChecks(120, slowWhere(isSlow))).phases).toEqual(['processingUs']);
 });
+
+test.each(['..SSSSSSSS..', '.SSS.', '...SSSSSSSSSSSSSSSSSSSS...', '..SSSSSS', '.....SS.....'])(
+  'a young monitor’s slow checks are found in %s',
+  (pattern) => {
+    const checks = makeChecks(pattern.length, (_, i) => ({
+      region: 'eu',
+      phases: null,
+      latencyUs: pattern[i] === 'S' ? 1_300_000 : 2_000,
+    }));
+    const usual = learnStandIn(checks, checks);
+    expect(checks.map((one) => (isSlowerThanUsual(one, usual) ? 'S' : '.')).join('')).toBe(pattern);
+  },
+);
 
 test('a new region is not called usual', () => {
   const usual = learnUsual(makeChecks(240).filter(({ region }) => region !== 'eu'));
