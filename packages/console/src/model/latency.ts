@@ -25,6 +25,8 @@ export interface Series {
   /** Its time axis has fixed margins, so that other things can share it and handle drags. */
   readonly isAligned?: boolean;
   readonly marks?: readonly ChartMark[];
+  /** Horizontal lines, which the axis reaches. */
+  readonly limits?: readonly { readonly value: number; readonly words: string }[];
   /** What the legend calls the last point. */
   readonly latest?: string;
   /** The ends of the time axis, if they are not those of `times`. */

@@ -25,7 +25,7 @@ export function ValueFields({ of }: { readonly of: WrittenProps }) {
     of.onWrite({ values: writeValueRows(next) });
   };
   return (
-    <Fold of={of} title="Values to chart or watch" places={['/values']}>
+    <Fold of={of} title="Values to chart or watch" places={['/values']} count={rows.length}>
       {rows.map((row, i) => (
         <Row
           key={i}

@@ -12,6 +12,9 @@ import { bytes, duration, latency } from '../model/words.ts';
 export interface Measured {
   readonly name: string;
   readonly unit: string;
+  /** The limits of a value. */
+  readonly above?: number | undefined;
+  readonly below?: number | undefined;
 }
 
 /** Distinct measurements, sorted by name. */
@@ -31,7 +34,7 @@ export function measuredIn({ buckets }: History): Measured[] {
 
 export function measurementSeries(
   { buckets, regions }: History,
-  { name, unit }: Measured,
+  { name, unit, above, below }: Measured,
   hasRegions: boolean,
 ): Series {
   return {
@@ -40,6 +43,9 @@ export function measurementSeries(
       name: hasRegions ? region : name,
       values: buckets.map((bucket) => bucket.regions[region]?.measurements?.[name]?.mean ?? null),
     })),
+    limits: Object.entries({ above, below }).flatMap(([side, value]) =>
+      value === undefined ? [] : { value, words: `must stay ${side} ${figure(value, unit)}` },
+    ),
     words: (value) => figure(value, unit),
     latest: 'Latest average',
   };
@@ -82,20 +88,40 @@ export const isUnitInFigures = (unit: string): boolean =>
 const scaled = (value: number, unit = ''): string | null =>
   Object.hasOwn(SECONDS, unit) || isBytes(unit) ? figure(value, unit) : null;
 
-/** What a result has for a value. Null if it is missing. */
-export function showReading(result: Result, { name, unit }: RuledValue): string | null {
-  const number =
-    result.v === 1 ? undefined : result.measurements?.findLast((one) => one.name === name);
-  const words = number && scaled(Number(number.value), unit ?? number.unit);
-  return words ?? showValues(result, [name])[0]?.text ?? null;
+interface Shown {
+  readonly exact: string;
+  readonly short: string | null;
 }
 
-/** `below 50 GB`, for each limit of a value. */
-export const showLimits = (value: RuledValue): string[] =>
-  listLimits(value).map(({ side, words }) => {
-    const limit = scaled((side === 'above' ? value.above : value.below) ?? 0, value.unit);
-    return limit === null ? words : `${side} ${limit}`;
+function readFigure(result: Result, { name, unit }: RuledValue): Shown | null {
+  const number =
+    result.v === 1 ? undefined : result.measurements?.findLast((one) => one.name === name);
+  const short = number && scaled(Number(number.value), unit ?? number.unit);
+  if (number && short) return { exact: `${number.value} ${unit ?? number.unit}`, short };
+  const text = showValues(result, [name])[0]?.text ?? null;
+  return text === null ? null : { exact: text, short: null };
+}
+
+/**
+ * What each result has for a value, or null if it is missing, and its limits, such as `below 50 GB`. If rounding
+ * would make two of these figures look equal, all have their full digits.
+ */
+export function showValue(results: readonly Result[], value: RuledValue) {
+  const readings = results.map((result) => readFigure(result, value));
+  const limits = listLimits(value).map(({ side }) => {
+    const limit = (side === 'above' ? value.above : value.below) ?? 0;
+    return { side, exact: `${limit} ${value.unit ?? ''}`.trim(), short: scaled(limit, value.unit) };
   });
+  const rounded = [...readings, ...limits].flatMap((one) => (one?.short ? one : []));
+  const isDistinct =
+    new Set(rounded.map(({ short }) => short)).size ===
+    new Set(rounded.map(({ exact }) => Number.parseFloat(exact))).size;
+  const show = ({ exact, short }: Shown): string => (isDistinct ? (short ?? exact) : exact);
+  return {
+    readings: readings.map((one) => one && show(one)),
+    limits: limits.map((one) => `${one.side} ${show(one)}`),
+  };
+}
 
 function figure(value: number, unit: string): string {
   if (Object.hasOwn(SECONDS, unit)) {

@@ -26,18 +26,26 @@ interface Props {
 export function MonitorMeasurements({ monitor, history, hasRegions }: Props) {
   const all = history === null ? [] : measuredIn(history);
   const values = listValues(monitor);
-  const charted = values.flatMap(({ name, unit }) => {
+  const charted = values.flatMap(({ name, unit, above, below }) => {
     const measured = all.find((one) => one.name === name);
     // What the probe has measured itself, such as a latency, is in the probe's unit.
-    return measured === undefined ? [] : { name, unit: measured.unit || (unit ?? '') };
+    return measured === undefined
+      ? []
+      : { name, unit: measured.unit || (unit ?? ''), above, below };
   });
   const ofCheck = all.filter(({ name }) => !values.some((one) => one.name === name));
   return (
     <>
       {history !== null &&
-        charted.map(({ name, unit }) => (
+        charted.map(({ name, unit, ...limits }) => (
           <Section key={name} title={isUnitInFigures(unit) ? name : `${name} (${unit})`}>
-            <Figures history={history} name={name} unit={unit} hasRegions={hasRegions} />
+            <Figures
+              history={history}
+              name={name}
+              unit={unit}
+              {...limits}
+              hasRegions={hasRegions}
+            />
           </Section>
         ))}
       {checkKindOf(monitor.check).hasMeasurements === true && (
@@ -87,10 +95,10 @@ interface FiguresProps extends Measured, Pick<Props, 'hasRegions'> {
   readonly history: History;
 }
 
-function Figures({ history, name, unit, hasRegions }: FiguresProps) {
+function Figures({ history, name, unit, above, below, hasRegions }: FiguresProps) {
   const series = useMemo(
-    () => measurementSeries(history, { name, unit }, hasRegions),
-    [history, name, unit, hasRegions],
+    () => measurementSeries(history, { name, unit, above, below }, hasRegions),
+    [history, name, unit, above, below, hasRegions],
   );
   return (
     <>

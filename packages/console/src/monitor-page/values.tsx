@@ -6,6 +6,7 @@ import {
   listValueProblems,
   listValues,
   type MonitorResource,
+  type Result,
   type RoundDetail,
   type RuledValue,
 } from '@trustmonitor/protocol';
@@ -15,7 +16,7 @@ import { Empty, Section, Table, scrollable } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { showLimits, showReading } from './measurement-series.ts';
+import { showValue } from './measurement-series.ts';
 
 const MAX_ROWS = 20;
 const MAX_SHOWN_CHARS = 200;
@@ -35,20 +36,7 @@ export function MonitorValues({ monitor, round, hasRegions }: Props) {
       <Section title="Values">
         <Table frame={scrollable('Values')} columns={['Name', 'Read from', 'Latest check']}>
           {values.map((value) => (
-            <tr key={value.name}>
-              <th scope="row">{value.name}</th>
-              <td>
-                <code>{value.from}</code>
-                {showLimits(value).map((words) => (
-                  <div key={words} className="muted">
-                    must stay {words}
-                  </div>
-                ))}
-              </td>
-              <td className="value-text">
-                {round && <Latest value={value} round={round} hasRegions={hasRegions} />}
-              </td>
-            </tr>
+            <Row key={value.name} value={value} round={round} hasRegions={hasRegions} />
           ))}
         </Table>
       </Section>
@@ -57,19 +45,46 @@ export function MonitorValues({ monitor, round, hasRegions }: Props) {
   );
 }
 
-interface LatestProps extends Pick<Props, 'hasRegions'> {
-  readonly value: RuledValue;
-  readonly round: RoundDetail;
+function Row({
+  value,
+  round,
+  hasRegions,
+}: Omit<Props, 'monitor'> & { readonly value: RuledValue }) {
+  const reports = round?.results.map(({ result }) => result).filter(isValuesResult) ?? [];
+  const { readings, limits } = showValue(reports, value);
+  return (
+    <tr>
+      <th scope="row">{value.name}</th>
+      <td>
+        <code>{value.from}</code>
+        {limits.map((words) => (
+          <div key={words} className="muted">
+            must stay {words}
+          </div>
+        ))}
+      </td>
+      <td className="value-text">
+        {round && (
+          <Latest value={value} reports={reports} texts={readings} hasRegions={hasRegions} />
+        )}
+      </td>
+    </tr>
+  );
 }
 
-function Latest({ value, round, hasRegions }: LatestProps) {
-  const regionsByText = new Map<string | null, string[]>();
-  const reports = round.results.map(({ result }) => result).filter(isValuesResult);
-  for (const result of reports) {
-    const text = showReading(result, value);
-    regionsByText.set(text, [...(regionsByText.get(text) ?? []), result.region]);
-  }
-  if (regionsByText.size === 0) return <span className="muted">not read</span>;
+interface LatestProps extends Pick<Props, 'hasRegions'> {
+  readonly value: RuledValue;
+  readonly reports: readonly Result[];
+  /** What each of the reports has. */
+  readonly texts: readonly (string | null)[];
+}
+
+function Latest({ value, reports, texts, hasRegions }: LatestProps) {
+  if (reports.length === 0) return <span className="muted">not read</span>;
+  const regionsByText = Map.groupBy(
+    reports.map(({ region }) => region),
+    (_, i) => texts[i] ?? null,
+  );
   const [problem] = reports.flatMap((result) => listValueProblems(result, value));
   const readings = [...regionsByText].map(([text, regions]) => (
     <div key={regions.join()}>

@@ -27,6 +27,9 @@ export function plot(place: HTMLElement, series: Series): () => void {
     font: `11px ${getComputedStyle(place).fontFamily}`,
   };
   const shapes = marks.map(shapeOf);
+  const { limits = [] } = series;
+  const levels = limits.map(({ value }) => value);
+  const rules = limits.map((one) => shapeOf({ kind: 'limit', words: one.words }));
   const chart = new UPlot(
     {
       width: place.clientWidth,
@@ -35,11 +38,19 @@ export function plot(place: HTMLElement, series: Series): () => void {
       ...(series.isStacked && {
         bands: lines.slice(1).map((_, i) => ({ series: [i + 2, i + 1] })),
       }),
-      hooks: { draw: [(drawn) => placeMarks(drawn, marks, shapes)] },
+      hooks: {
+        draw: [
+          (drawn) => placeMarks(drawn, marks, shapes),
+          (drawn) => placeLimits(drawn, levels, rules),
+        ],
+      },
       scales: {
         x: { time: true, ...(span && { range: [...span] }) },
         y: {
-          range: (_chart, low, high) => [Math.min(0, low * 1.1), (Math.max(high, top) || 1) * 1.25],
+          range: (_chart, low, high) => [
+            Math.min(0, low, ...levels) * 1.1,
+            (Math.max(high, top, ...levels) || 1) * 1.25,
+          ],
         },
         // Wide enough to put any count on one line near the top.
         timeouts: { range: [-3e9, 1e8] },
@@ -65,7 +76,7 @@ export function plot(place: HTMLElement, series: Series): () => void {
     [[...times], ...listHeights(series), ...dots],
     place,
   );
-  chart.over.prepend(...shapes);
+  chart.over.prepend(...shapes, ...rules);
   if (onPick !== undefined) pickOnClick(chart, onPick);
   const observer = new ResizeObserver(() => {
     chart.setSize({ width: place.clientWidth, height: HEIGHT });
@@ -127,7 +138,12 @@ function pickOnClick(chart: UPlot, onPick: (at: number) => void): void {
   });
 }
 
-function shapeOf({ kind, words }: ChartMark): HTMLElement {
+function placeLimits(chart: UPlot, levels: readonly number[], rules: readonly HTMLElement[]): void {
+  for (const [i, rule] of rules.entries())
+    rule.style.top = `${chart.valToPos(levels[i] ?? 0, 'y')}px`;
+}
+
+function shapeOf({ kind, words }: { readonly kind: string; readonly words: string }): HTMLElement {
   const shape = document.createElement('div');
   shape.className = `chart-mark ${kind}`;
   shape.title = words;

@@ -190,13 +190,15 @@ interface FoldProps {
   /** The places that it shows. It says if one of them is set, and opens if one is refused. */
   readonly places: readonly string[];
   readonly of: WrittenProps;
+  readonly count?: number;
   readonly children: ReactNode;
 }
 
-export function Fold({ title, places, of, children }: FoldProps) {
+export function Fold({ title, places, of, count, children }: FoldProps) {
   return (
     <Folded
       title={title}
+      count={count}
       note={places.some((at) => valueAt(of.written, at) !== undefined) && 'customised'}
       hasFault={places.some((at) => of.errorAt(at) !== null)}
     >

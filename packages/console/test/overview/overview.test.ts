@@ -13,8 +13,7 @@ import {
   measuredIn,
   measurementSeries,
   newestFigures,
-  showLimits,
-  showReading,
+  showValue,
 } from '../../src/monitor-page/measurement-series.ts';
 import { duration, latency, percent, roughly } from '../../src/model/words.ts';
 import { paths, routeOf, titleOf } from '../../src/routes.ts';
@@ -284,6 +283,18 @@ test.each([
 ])('the table of values writes %s as the chart scales them', (unit, digits, reading, limit) => {
   const value = { name: 'disk', from: 'json($.disk)', unit, below: Number(digits) };
   const result = { v: 2, measurements: [{ name: 'disk', value: digits, unit: '' }] };
-  expect(showReading(result as never, value)).toBe(reading);
-  expect(showLimits(value)).toEqual([limit]);
+  expect(showValue([result as never], value)).toEqual({ readings: [reading], limits: [limit] });
+});
+
+test.each([
+  [['41800000000', '41800000000'], ['41.8 GB', '41.8 GB'], 'below 50 GB'],
+  [['41800000000', '41800000001'], ['41800000000 B', '41800000001 B'], 'below 50000000000 B'],
+  [['50000000001'], ['50000000001 B'], 'below 50000000000 B'],
+])('rounding hides no difference among %j and their limit', (digits, readings, limit) => {
+  const value = { name: 'disk', from: 'json($.disk)', unit: 'B', below: 50e9 };
+  const results = digits.map((one) => ({
+    v: 2,
+    measurements: [{ name: 'disk', value: one, unit: '' }],
+  }));
+  expect(showValue(results as never, value)).toEqual({ readings, limits: [limit] });
 });
