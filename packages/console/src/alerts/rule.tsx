@@ -6,7 +6,7 @@ import { Link } from '../navigation.tsx';
 import { RepeatFields, StepFields } from '../recipients/steps.tsx';
 import { paths } from '../routes.ts';
 import { SelectorFields } from '../monitor-editor/selector-fields.tsx';
-import { useMonitorList } from '../api/overview.ts';
+import { useFirstMonitors } from '../api/monitor-lookup.ts';
 import { ZoneSelect } from '../parts/zone-select.tsx';
 import { asList, fieldText, valueAt, unlessEmpty } from '../model/fields.ts';
 import { HoursFields } from '../parts/weekly-hours.tsx';
@@ -270,7 +270,7 @@ function Named({ of, at }: RuleProps) {
 }
 
 function GroupBy({ of, at }: RuleProps) {
-  const labels = new Set(useMonitorList('1h').data?.flatMap((one) => Object.keys(one.labels)));
+  const labels = new Set(useFirstMonitors().monitors.flatMap((one) => Object.keys(one.labels)));
   const options: Choices = [
     ...['monitor', 'group', 'severity'].map((one) => [one, one] as const),
     ...[...labels].map((name) => [`labels.${name}`, `label ${name}`] as const),

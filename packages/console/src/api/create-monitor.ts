@@ -1,16 +1,16 @@
 /** Creates a monitor. Unless its author wrote an id, it gets one that is free. */
-import type { Address } from '@trustmonitor/client';
-import { slugOf, type MonitorResource } from '@trustmonitor/protocol';
+import { route, type Address } from '@trustmonitor/client';
+import { newIdOf, slugOf, type MonitorResource } from '@trustmonitor/protocol';
 import { fieldText, type Fields } from '../model/fields.ts';
-import { freeIdOf } from '../model/new-id.ts';
-import { ApiProblem, Unchecked, write } from './client.ts';
+import { MAX_STEM, freeIdOf } from '../model/new-id.ts';
+import { ApiProblem, Unchecked, get, write } from './client.ts';
 
 const MAX_ATTEMPTS = 20;
+const MAX_SIMILAR = 1_000;
 
-/** `known`: the ids in the user's list. Another team's, or a newer one, show only in a refusal. */
+/** Another team's ids, and newer ones, show only in a refusal. */
 export async function createMonitor(
   written: Fields,
-  known: readonly string[],
   secretsOf: string | null = null,
 ): Promise<MonitorResource> {
   const name = fieldText(written['name']);
@@ -19,7 +19,7 @@ export async function createMonitor(
   const path = `/v1/monitors${query}` as Address<'/v1/monitors'>;
   const post = (body: Fields) => write('POST', path, new Unchecked(body));
   if ('id' in written || name === '') return post(written);
-  const taken = [...known];
+  const taken = await listSimilarIds(name);
   for (let attempt = 1; ; attempt += 1) {
     const free = freeIdOf(name, taken);
     const id = free === slugOf(name) ? null : free;
@@ -30,6 +30,14 @@ export async function createMonitor(
       taken.push(free);
     }
   }
+}
+
+/** Those that `freeIdOf` would try. */
+async function listSimilarIds(name: string): Promise<string[]> {
+  const id = newIdOf(name);
+  const selector = JSON.stringify({ monitors: [id, `${id.slice(0, MAX_STEM)}-*`] });
+  const { data } = await get(route('/v1/uptime', { selector, limit: MAX_SIMILAR }));
+  return data.map(({ monitor }) => monitor);
 }
 
 const isTaken = (error: unknown): boolean =>

@@ -1,6 +1,5 @@
 /** The fields that maintenance and silences share: which monitors, and when. */
 import { HOUR_MS, type Selector } from '@trustmonitor/protocol';
-import { useMonitorList } from '../api/overview.ts';
 import { serverNow } from '../model/server-time.ts';
 import { Dependents } from '../parts/dependents.tsx';
 import { Field, Select } from '../parts/field.tsx';
@@ -21,13 +20,12 @@ interface MonitorsProps {
 }
 
 export function MonitorsFields({ value, onValue, subject }: MonitorsProps) {
-  const monitors = useMonitorList('1h').data;
   return (
     <>
       {subject === null ? (
         <SelectorPicker value={value} onValue={onValue} isShort isRequired />
       ) : (
-        monitors !== null && <Matching selector={value} monitors={monitors} />
+        <Matching selector={value} />
       )}
       <Dependents match={value} />
     </>

@@ -1,9 +1,13 @@
 import { newIdOf, slugOf } from '@trustmonitor/protocol';
 
+/** Leaves room for a number. */
+export const MAX_STEM = 56;
+
 /** Numbered if `taken` has the name's id. */
 export function freeIdOf(name: string, taken: readonly string[]): string {
   let id = newIdOf(name);
-  for (let n = 2; taken.includes(id); n += 1) id = slugOf(`${newIdOf(name).slice(0, 56)} ${n}`);
+  for (let n = 2; taken.includes(id); n += 1)
+    id = slugOf(`${newIdOf(name).slice(0, MAX_STEM)} ${n}`);
   return id;
 }
 

@@ -4,7 +4,6 @@ import { fieldWords, type MonitorResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { Unchecked, get, write as send } from '../api/client.ts';
 import { createMonitor } from '../api/create-monitor.ts';
-import { useMonitorList } from '../api/overview.ts';
 import { usePart, useRead } from '../api/resource.ts';
 import {
   applyDraft,
@@ -164,7 +163,6 @@ function Editor(props: EditorProps) {
   const secretsOf = JSON.stringify(written).includes('"secretRef":') ? source : id;
   const checking = useCheck();
   const act = useAction();
-  const ids = useMonitorList('1h').data?.map(({ monitor }) => monitor) ?? [];
   const isBlank =
     form.view === 'form' && !['name', 'type', 'url', 'host'].some((one) => one in written);
 
@@ -175,7 +173,7 @@ function Editor(props: EditorProps) {
   const save = act.onSubmit(async () => {
     form.requireCurrent();
     const made = await (id === null
-      ? createMonitor(written, ids, secretsOf)
+      ? createMonitor(written, secretsOf)
       : saveMonitor(id, form.revision, written));
     form.reset();
     navigate(paths.monitor(made.id));

@@ -27,7 +27,7 @@ import { StepsEditor } from './steps.tsx';
 import { AddressField, TargetDetails, TypeChoice } from './target.tsx';
 import { ValueFields } from './values.tsx';
 import { VendorComponents, VendorSelect } from './vendor-select.tsx';
-import { useMonitorList } from '../api/overview.ts';
+import { useFirstMonitors } from '../api/monitor-lookup.ts';
 import { useRegions } from '../api/regions.ts';
 import { Pairs, Suggestions } from '../parts/entries.tsx';
 import { Picker } from '../parts/picker.tsx';
@@ -242,7 +242,7 @@ function WarningFields({ of, kind, ...props }: FormProps & KindProps) {
 
 function Grouping({ id, kind, ...props }: FormProps & Pick<KindProps, 'kind'> & Identified) {
   const { written, onWrite, errorAt } = props;
-  const monitors = useMonitorList('1h').data ?? [];
+  const { monitors, groups: known } = useFirstMonitors();
   const groups = useId();
   return (
     <Fold
@@ -265,7 +265,7 @@ function Grouping({ id, kind, ...props }: FormProps & Pick<KindProps, 'kind'> & 
         />
       </div>
       <MonitorClient {...props} id={id} />
-      <Suggestions id={groups} values={monitors.flatMap(({ group }) => group ?? [])} />
+      <Suggestions id={groups} values={known} />
       <Pairs
         label="Labels"
         value={written['labels']}

@@ -1,8 +1,7 @@
 /** A composite's members, and how many of them must be down. */
-import { useMonitorList } from '../api/overview.ts';
 import { asFields, asList, fieldText, unlessEmpty } from '../model/fields.ts';
 import { Checkbox, Select } from '../parts/field.tsx';
-import { Picker } from '../parts/picker.tsx';
+import { MonitorPicker } from '../parts/monitor-picker.tsx';
 import { SelectorPicker } from '../parts/selector-picker.tsx';
 import { withCurrent, type WrittenProps } from '../parts/written-fields.tsx';
 
@@ -14,9 +13,6 @@ export function MemberFields({ written, onWrite, errorAt }: WrittenProps) {
   const { members = [], downWhen = 'all' } = written;
   const isSelector = !Array.isArray(members);
   const ids = asList(members).map(fieldText);
-  const monitors = (useMonitorList('1h').data ?? []).filter(
-    ({ monitor, type }) => type !== 'composite' && monitor !== written['id'],
-  );
   const most = isSelector ? MOST_OFFERED : ids.length - 1;
   const counts = Array.from({ length: Math.max(0, most - 1) }, (_, i) => String(i + 2));
   const thresholds = [
@@ -32,10 +28,10 @@ export function MemberFields({ written, onWrite, errorAt }: WrittenProps) {
           onValue={(selector) => onWrite({ members: selector })}
         />
       ) : (
-        <Picker
+        <MonitorPicker
           label="Members"
           placeholder="choose monitors"
-          options={monitors.map(({ monitor, name }) => [monitor, name])}
+          isOffered={({ monitor, type }) => type !== 'composite' && monitor !== written['id']}
           value={ids}
           onValue={(chosen) => onWrite({ members: unlessEmpty(chosen) })}
           fault={errorAt('/members')}

@@ -1,4 +1,5 @@
 /** A group of monitors, and the client whose sites they are. */
+import { route } from '@trustmonitor/client';
 import {
   isSelected,
   type ClientResource,
@@ -8,8 +9,9 @@ import {
 import { useState } from 'react';
 import { setPaused } from '../api/actions.ts';
 import { listOwners, useClients } from '../parts/use-clients.ts';
-import { useMonitorList, useOpenSilences } from '../api/overview.ts';
-import { reloadAll, useAll } from '../api/resource.ts';
+import { useNamedMonitors } from '../api/monitor-lookup.ts';
+import { LIST_REFRESH, useOpenSilences } from '../api/overview.ts';
+import { reloadAll, useAll, useResource } from '../api/resource.ts';
 import { ClientCards } from '../clients/client-cards.tsx';
 import { useParts } from '../clients/client-parts.ts';
 import { Health } from '../clients/health.tsx';
@@ -56,9 +58,8 @@ function Group({ group, onRemove }: GroupProps) {
   const mayRemove = useMay('monitors:write');
   const [mayReadIncidents, mayReadRouting] = [useMay('incidents:read'), useMayList()];
   const period = usePeriod(RANGE);
-  const list = useMonitorList(RANGE);
-  const all = list.data ?? [];
-  const members = all.filter((one) => one.group === group);
+  const list = useResource(route('/v1/uptime', { group }), LIST_REFRESH);
+  const members = list.data?.data ?? [];
   const [clients, parts] = [useClients(), useParts()];
   if (list.data === null) return <LoadState of={list} />;
   const over = <Link to={paths.overview}>Monitors</Link>;
@@ -105,7 +106,7 @@ function Group({ group, onRemove }: GroupProps) {
         }
       />
       <ErrorMessage error={list.error} retry={list.reload} />
-      <QuietTimes members={members} all={all} />
+      <QuietTimes members={members} />
       <LoadState of={parts} />
       {client && parts.data !== null && <ClientCards client={client} parts={parts.data} />}
       <div className="filters">
@@ -148,15 +149,20 @@ function Actions({ group, members }: Members & { readonly group: string }) {
 }
 
 /** The maintenance and the silences of any member that are not over. */
-function QuietTimes({ members, all }: Members & { readonly all: readonly MonitorUptime[] }) {
+function QuietTimes({ members }: Members) {
   const covers = (selector: Selector): boolean =>
     members.some((one) => isSelected({ ...one, id: one.monitor }, selector));
   const windows = (useAll('/v1/maintenance', 500, { everyMs: 15_000 }).data ?? []).filter(
     ({ state, selector }) => state !== 'over' && covers(selector),
   );
   const silences = (useOpenSilences().data ?? []).filter(({ match }) => covers(match));
+  const selectors = [
+    ...windows.map(({ selector }) => selector),
+    ...silences.map(({ match }) => match),
+  ];
+  const named = useNamedMonitors(selectors.flatMap(({ monitors = [] }) => monitors));
   if (windows.length + silences.length === 0) return null;
-  const nameOf = (id: string): string => all.find(({ monitor }) => monitor === id)?.name ?? id;
+  const nameOf = (id: string): string => named.find(({ monitor }) => monitor === id)?.name ?? id;
   return (
     <>
       {windows.length > 0 && (

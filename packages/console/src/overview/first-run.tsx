@@ -92,7 +92,7 @@ function UrlForm({ regions }: { readonly regions: number }) {
   const submit = async (): Promise<void> => {
     const input = inputOf(url.trim());
     const why = hasFailed ? null : await findFailure(input.url);
-    if (why === null) setQuery({ welcome: (await createMonitor(input, [])).id });
+    if (why === null) setQuery({ welcome: (await createMonitor(input)).id });
     else setFailed({ url, why: `${input.url} is down: ${why}.` });
   };
   return (

@@ -162,6 +162,19 @@ const THEMES = (['dark', 'light', 'system'] satisfies Theme[]).map((theme): Comm
   },
 }));
 
+const VERBS = {
+  acknowledge: ['acknowledge'],
+  edit: ['edit', 'change'],
+  clone: ['clone', 'copy'],
+  resume: ['resume', 'enable'],
+  pause: ['pause', 'disable'],
+  silence: ['silence', 'mute'],
+  end: ['end', 'unmute'],
+};
+
+/** With the other words of those commands. */
+export const MONITOR_VERBS = [...Object.values(VERBS).flat(), 'open', 'group'];
+
 export interface Situation {
   readonly session: SessionResource;
   readonly monitors: readonly MonitorUptime[];
@@ -203,7 +216,7 @@ function acknowledgementOf(alert: AlertResource): Command[] {
   return [
     {
       words: `Acknowledge ${alert.title}`,
-      verbs: ['acknowledge'],
+      verbs: VERBS.acknowledge,
       subject: alert.title,
       icon: 'incident',
       scope: 'incidents:write',
@@ -237,11 +250,11 @@ function editsOf(monitor: MonitorUptime): Command[] {
   const turn = (action: 'pause' | 'resume') => () =>
     setPaused(subjectOf([monitor]), action, reloadAll);
   return [
-    { words: `Edit ${name}`, verbs: ['edit', 'change'], icon: 'settings', to: paths.edit(id) },
-    { words: `Clone ${name}`, verbs: ['clone', 'copy'], icon: 'plus', to: paths.clone(id) },
+    { words: `Edit ${name}`, verbs: VERBS.edit, icon: 'settings', to: paths.edit(id) },
+    { words: `Clone ${name}`, verbs: VERBS.clone, icon: 'plus', to: paths.clone(id) },
     state === 'paused'
-      ? { words: `Resume ${name}`, verbs: ['resume', 'enable'], icon: 'play', to: turn('resume') }
-      : { words: `Pause ${name}`, verbs: ['pause', 'disable'], icon: 'pause', to: turn('pause') },
+      ? { words: `Resume ${name}`, verbs: VERBS.resume, icon: 'play', to: turn('resume') }
+      : { words: `Pause ${name}`, verbs: VERBS.pause, icon: 'pause', to: turn('pause') },
   ];
 }
 
@@ -252,7 +265,7 @@ function responsesTo(monitor: MonitorUptime, { incidents, silences }: Situation)
     active === null
       ? {
           words: `Silence ${name} for 1 hour`,
-          verbs: ['silence', 'mute'],
+          verbs: VERBS.silence,
           icon: 'bellOff',
           to: () => silence(subjectOf([monitor]), new Date(serverNow() + HOUR_MS), reloadAll),
         }
@@ -260,12 +273,12 @@ function responsesTo(monitor: MonitorUptime, { incidents, silences }: Situation)
           words: `End silence of ${name}`,
           // It may hold other monitors too.
           aside: namesOf(active.match),
-          verbs: ['end', 'unmute'],
+          verbs: VERBS.end,
           icon: 'bell',
           to: () => endSilence(active, reloadAll),
         };
   const open = incidents.find((one) => one.monitor === id && one.acknowledged === null);
   if (open === undefined) return [quiet];
   const to = () => acknowledge(open).then(reloadAll);
-  return [{ words: `Acknowledge ${name}`, verbs: ['acknowledge'], icon: 'incident', to }, quiet];
+  return [{ words: `Acknowledge ${name}`, verbs: VERBS.acknowledge, icon: 'incident', to }, quiet];
 }

@@ -1,38 +1,48 @@
 /** The command palette: searches pages, monitors and common actions. */
 import { Combobox, ComboboxItem, ComboboxList, ComboboxProvider, Dialog } from '@ariakit/react';
-import { useContext, useMemo, useState } from 'react';
-import { useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overview.ts';
+import type { MonitorUptime } from '@trustmonitor/protocol';
+import { useContext, useState } from 'react';
+import {
+  joinMonitors,
+  useFirstMonitors,
+  useFound,
+  useNamedMonitors,
+} from '../api/monitor-lookup.ts';
+import { useOpenIncidents, useOpenSilences } from '../api/overview.ts';
 import { navigate, usePath } from '../navigation.tsx';
 import { startTask } from '../parts/focus.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { routeOf } from '../routes.ts';
+import { useSettled } from '../parts/settled.ts';
 import { useSession } from '../session.tsx';
 import { OpenAlerts } from '../api/alerts.ts';
-import { commandsOf, type Command } from './commands.ts';
-import { search } from './search.ts';
+import { MONITOR_VERBS, commandsOf, type Command } from './commands.ts';
+import { search, withoutVerbs } from './search.ts';
 import { showError } from '../model/toast.ts';
 
-function useCommands(): readonly Command[] {
+/** Null while the server searches. Enter acts at once, so it must not meet a monitor that only resembles the one meant. */
+function useMonitors(text: string, here: string | null): readonly MonitorUptime[] | null {
+  const { monitors, hasMore } = useFirstMonitors();
+  const settled = useSettled(text);
+  const sought = hasMore ? settled : '';
+  const subject = withoutVerbs(sought, MONITOR_VERBS);
+  const [byText, bySubject] = [useFound(sought), useFound(subject)];
+  const named = useNamedMonitors(hasMore ? [here ?? [], subject || []].flat() : []);
+  if (byText === null || bySubject === null || (hasMore && settled !== text)) return null;
+  return joinMonitors(named, byText, bySubject, monitors);
+}
+
+function useCommands(text: string) {
   const session = useSession();
-  const monitors = useMonitorList('1h').data;
-  const incidents = useOpenIncidents().data;
-  const silences = useOpenSilences().data;
+  const incidents = useOpenIncidents().data ?? [];
+  const silences = useOpenSilences().data ?? [];
   const { alerts } = useContext(OpenAlerts);
   const { page, id } = routeOf(usePath());
   const here = page === 'monitor' ? id : null;
-  return useMemo(
-    () =>
-      commandsOf({
-        session,
-        here,
-        alerts,
-        monitors: monitors ?? [],
-        incidents: incidents ?? [],
-        silences: silences ?? [],
-      }),
-    [session, here, alerts, monitors, incidents, silences],
-  );
+  const monitors = useMonitors(text, here);
+  const situation = { session, here, alerts, monitors: monitors ?? [], incidents, silences };
+  return { commands: commandsOf(situation), isSearching: monitors === null };
 }
 
 function carryOut({ to, button }: Command): void {
@@ -43,7 +53,8 @@ function carryOut({ to, button }: Command): void {
 
 export function Palette({ onClose }: { readonly onClose: () => void }) {
   const [text, setText] = useState('');
-  const shown = search(useCommands(), text);
+  const { commands, isSearching } = useCommands(text);
+  const shown = search(commands, text);
   return (
     <Dialog
       open
@@ -75,7 +86,7 @@ export function Palette({ onClose }: { readonly onClose: () => void }) {
             </ComboboxItem>
           ))}
         </ComboboxList>
-        {shown.length === 0 && <p>No matches</p>}
+        {shown.length === 0 && <p>{isSearching ? 'Searching…' : 'No matches'}</p>}
       </ComboboxProvider>
       <footer>
         <kbd>/</kbd> search <kbd>J</kbd> <kbd>K</kbd> move <kbd>X</kbd> select <kbd>S</kbd> silence{' '}

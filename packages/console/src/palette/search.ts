@@ -45,3 +45,10 @@ export function search<T extends Searchable>(entries: readonly T[], text: string
     .slice(0, MAX_SHOWN)
     .map(({ entry }) => entry);
 }
+
+/** The words of `text` that can name a monitor: "pau shop" leaves "shop". */
+export const withoutVerbs = (text: string, verbs: readonly string[]): string =>
+  text
+    .split(/\s+/)
+    .filter((term) => !verbs.some((verb) => verb.startsWith(term.toLowerCase())))
+    .join(' ');

@@ -8,6 +8,8 @@ interface PickerProps {
   readonly value: readonly string[];
   readonly onValue: (value: string[]) => void;
   readonly options?: readonly Option[];
+  /** Called with what is typed, for options that depend on it. */
+  readonly onText?: (text: string) => void;
   /** The values that typed text stands for. By default, commas separate them. */
   readonly read?: (text: string) => string[];
   /** What it means to pick none. */
@@ -22,38 +24,49 @@ const MAX_OFFERED = 50;
 const splitAtCommas = (text: string): string[] =>
   text.split(',').flatMap((one) => one.trim() || []);
 
+interface Typed {
+  readonly text: string;
+  /** What the text stood for, with the options of that moment. */
+  readonly values: readonly string[];
+  readonly picked: readonly string[];
+}
+
 /** Typed text is part of the value at once, so that saving without Enter loses nothing. */
-function usePicker({ value, onValue, options = [], read = splitAtCommas }: PickerProps) {
-  const [typed, setTyped] = useState<{ text: string; picked: readonly string[] } | null>(null);
+function usePicker({ value, onValue, onText, options = [], read = splitAtCommas }: PickerProps) {
+  const [typed, setTyped] = useState<Typed | null>(null);
   const valuesOf = (text: string): string[] => {
     const named = options.find(([, words]) => words === text.trim());
     return named === undefined ? read(text) : [named[0]];
   };
   // The form may have been reset since.
-  const isCurrent = typed !== null && valuesOf(typed.text).some((one) => value.includes(one));
+  const isCurrent = typed !== null && typed.values.some((one) => value.includes(one));
   const { text, picked } = isCurrent ? typed : { text: '', picked: value };
   const set = (next: readonly string[], nextText = ''): void => {
-    setTyped({ text: nextText, picked: next });
-    onValue([...new Set([...next, ...valuesOf(nextText)])]);
+    const values = valuesOf(nextText);
+    setTyped({ text: nextText, values, picked: next });
+    onText?.(nextText);
+    onValue([...new Set([...next, ...values])]);
   };
   const sought = text.trim().toLowerCase();
   const offered = options
     .filter(([one, words]) => !value.includes(one) && words.toLowerCase().includes(sought))
     .slice(0, MAX_OFFERED);
   const isExact = options.some(([one, words]) => [one, words].includes(text.trim()));
-  return { text, picked, offered, set, suggestsFirst: sought !== '' && !isExact };
+  const add = (option: Option | undefined): void =>
+    set([...picked, ...(option === undefined ? valuesOf(text) : [option[0]])]);
+  return { text, picked, offered, set, add, suggestsFirst: sought !== '' && !isExact };
 }
 
 export function Picker(props: PickerProps) {
   const { label, value, options = [], placeholder, hint, required = false, fault = null } = props;
   const id = useId();
-  const { text, picked, offered, set, suggestsFirst } = usePicker(props);
+  const { text, picked, offered, set, add, suggestsFirst } = usePicker(props);
   // Null while the list is closed; -1 until an arrow key is pressed.
   const [cursor, setCursor] = useState<number | null>(null);
   const isOpen = cursor !== null && offered.length > 0;
   const active = isOpen ? Math.max(cursor, suggestsFirst ? 0 : -1) : -1;
   const pick = (option: Option | undefined): void => {
-    set(option === undefined ? value : [...picked, option[0]]);
+    add(option);
     setCursor(null);
   };
   const onKeyDown = (event: KeyboardEvent): void => {

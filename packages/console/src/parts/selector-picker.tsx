@@ -1,10 +1,12 @@
 /** Picks monitors by name, group or label, and says which ones match. */
-import { type MonitorUptime, isSelected, type Selector } from '@trustmonitor/protocol';
-import { useMonitorList } from '../api/overview.ts';
+import { type Selector } from '@trustmonitor/protocol';
+import { useFirstMonitors, useSelected } from '../api/monitor-lookup.ts';
 import { plural } from '../model/words.ts';
 import { unlessEmpty, withFields, type Fields } from '../model/fields.ts';
 import { Folded } from './fold.tsx';
 import { Picker } from './picker.tsx';
+import { MonitorPicker } from './monitor-picker.tsx';
+import { useSettled } from './settled.ts';
 
 const MAX_NAMED = 5;
 const ALL = ['*', 'All monitors'] as const;
@@ -41,8 +43,7 @@ export function SelectorPicker({
   isShort = false,
   isRequired = false,
 }: SelectorProps) {
-  const { data } = useMonitorList('1h');
-  const all = data ?? [];
+  const { monitors: first, groups: known } = useFirstMonitors();
   const set = (changes: Fields): void => onValue(withFields(value, changes));
   const isMissing = isRequired && Object.keys(value).length === 0;
   const placeholder = isMissing ? 'choose…' : 'any';
@@ -51,7 +52,7 @@ export function SelectorPicker({
       <Picker
         label="Groups"
         placeholder={placeholder}
-        options={optionsOf(all.flatMap(({ group }) => group ?? []))}
+        options={optionsOf(known)}
         read={readWhole}
         value={value.groups ?? []}
         onValue={(groups) => set({ groups: unlessEmpty(groups) })}
@@ -60,7 +61,7 @@ export function SelectorPicker({
       <Picker
         label="Labels"
         placeholder={placeholder}
-        options={optionsOf(all.flatMap(({ labels }) => labelTexts(labels)))}
+        options={optionsOf(first.flatMap(({ labels }) => labelTexts(labels)))}
         read={(text) => readWhole(text).map((one) => labelOf(one).join('='))}
         value={labelTexts(value.labels)}
         onValue={(texts) =>
@@ -72,14 +73,11 @@ export function SelectorPicker({
   );
   return (
     <>
-      <Picker
+      <MonitorPicker
         label="Monitors"
         placeholder={placeholder}
         hint="Or a pattern, such as api-*"
-        options={[
-          ...(isRequired ? [ALL] : []),
-          ...all.map(({ monitor, name }) => [monitor, name] as const),
-        ]}
+        options={isRequired ? [ALL] : []}
         read={readWhole}
         value={value.monitors ?? []}
         onValue={(monitors) => set({ monitors: unlessEmpty(monitors) })}
@@ -95,28 +93,24 @@ export function SelectorPicker({
       ) : (
         broader
       )}
-      {data !== null && !isMissing && <Matching selector={value} monitors={data} />}
+      {!isMissing && <Matching selector={value} />}
     </>
   );
 }
 
-export function Matching({
-  selector,
-  monitors,
-}: {
-  readonly selector: Selector;
-  readonly monitors: readonly MonitorUptime[];
-}) {
-  const found = monitors.filter(({ monitor: id, ...rest }) =>
-    isSelected({ id, ...rest }, selector),
-  );
-  const names = found.slice(0, MAX_NAMED).map(({ name }) => name);
-  const more = found.length - names.length;
+export function Matching({ selector }: { readonly selector: Selector }) {
+  // A picker changes the selector with each key.
+  const settled = JSON.parse(useSettled(JSON.stringify(selector))) as Selector;
+  const selected = useSelected(settled, MAX_NAMED);
+  if (selected === null) return null;
+  const { data: found, total } = selected;
+  const names = found.map(({ name }) => name);
+  const more = total - names.length;
   return (
-    <p className={found.length === 0 ? 'matching hint faulty' : 'matching hint'} role="status">
-      {found.length === 0
+    <p className={total === 0 ? 'matching hint faulty' : 'matching hint'} role="status">
+      {total === 0
         ? `Matches no monitor.${Object.keys(selector).length > 1 ? ' A monitor must match each of these fields.' : ''}`
-        : `Matches ${plural(found.length, 'monitor')}: ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`}
+        : `Matches ${plural(total, 'monitor')}: ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`}
     </p>
   );
 }

@@ -2,11 +2,13 @@
 import type { Span } from '@trustmonitor/evidence';
 import {
   compareGroups,
+  isSelected,
   matchSearch,
   SHOWN_STATES,
   type Hold,
   type ListSort,
   type ListTotals,
+  type Selector,
   type ShownState,
   type StateCounts,
 } from '@trustmonitor/protocol';
@@ -27,6 +29,7 @@ export interface ListQuestion {
   /** Null for those without one. */
   readonly group?: string | null | undefined;
   readonly search?: string | undefined;
+  readonly selector?: Selector | undefined;
   readonly shown?: readonly ShownState[] | undefined;
   readonly is?: Hold | undefined;
   readonly sort: ListSort;
@@ -91,7 +94,7 @@ export class Listing {
 
 /** One pass counts all monitors within reach, and keeps those that match. */
 async function sift(catalog: readonly Entry[], present: Present, question: ListQuestion) {
-  const { reach, among, group, search = '', shown, is } = question;
+  const { reach, among, group, search = '', selector, shown, is } = question;
   const hasWords = matchSearch(search);
   const all = { total: 0, states: {} as StateCounts, flapping: 0, silenced: 0 };
   const byName: Entry[] = [];
@@ -112,7 +115,8 @@ async function sift(catalog: readonly Entry[], present: Present, question: ListQ
         (group === undefined || entry.group === group) &&
         (shown?.includes(state) ?? true) &&
         (is === undefined || holds[is]) &&
-        hasWords(entry.searchText);
+        hasWords(entry.searchText) &&
+        (selector === undefined || isSelected(entry, selector));
       if (!isMatch) continue;
       byName.push(entry);
       byState.get(state)?.push(entry);

@@ -46,12 +46,19 @@ test.each([
   ['search=c.example', 'c'],
   ['search=%25', ''],
   ['shown=down&shown=paused', 'ce'],
+  ['selector={"monitors":["Host*","e"]}', 'ae'],
+  ['selector={"groups":["Web"],"labels":{"team":"*"}}', 'a'],
   ['ungrouped=true', 'd'],
   ['group=Web&limit=9', 'abc'],
   ['label=team%3Dpay&limit=9', 'a'],
   ['state=up&q=host&sort=name', 'ba'],
 ])('%s', async (query, expected) => {
   expect(await ids(query)).toBe(expected);
+});
+
+test.each(['{', '{"monitors":[]}', '[]'])('the selector %s is refused', async (selector) => {
+  const { status, body } = await api.call('GET', `/v1/uptime?selector=${selector}`);
+  expect([status, body.code]).toEqual([422, 'input.invalid']);
 });
 
 test('without a limit it has all monitors and no totals, and a page has the same rows', async () => {

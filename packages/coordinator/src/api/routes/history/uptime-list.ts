@@ -4,6 +4,8 @@ import {
   HOLDS,
   LIST_SORTS,
   SHOWN_STATES,
+  Selector,
+  parserOf,
   writtenText,
   type UptimeOverview,
 } from '@trustmonitor/protocol';
@@ -33,6 +35,12 @@ export const ListParameters = {
           'Words that must all occur in the id, name, type, target, group or labels (`key=value`).',
       }),
     ),
+  ),
+  selector: Type.Optional(
+    Type.String({
+      maxLength: 8_000,
+      description: 'A selector as JSON, such as `{"monitors":["api-*"]}`.',
+    }),
   ),
   shown: Type.Optional(
     Type.Array(Type.Enum([...SHOWN_STATES]), {
@@ -75,6 +83,17 @@ const STORED_FILTERS = [
   'owner',
 ] as const;
 
+const selectorParser = parserOf(Selector);
+
+function readSelector(text: string): Selector {
+  try {
+    return selectorParser.parse(JSON.parse(text));
+  } catch (error) {
+    const hint = 'Write it as JSON, such as {"groups":["Shop"]}.';
+    throw invalidInput('/selector', `the selector is not valid: ${(error as Error).message}`, hint);
+  }
+}
+
 interface Sources {
   readonly database: Queryable;
   readonly listing: Listing;
@@ -108,6 +127,7 @@ export async function selectPage(
     among,
     group: ungrouped ? null : query.group,
     search,
+    selector: query.selector === undefined ? undefined : readSelector(query.selector),
     shown,
     is,
     sort,

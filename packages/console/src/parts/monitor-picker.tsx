@@ -1,0 +1,28 @@
+/** Picks monitors by name. */
+import type { MonitorUptime } from '@trustmonitor/protocol';
+import { useState, type ComponentProps } from 'react';
+import {
+  joinMonitors,
+  useFirstMonitors,
+  useFound,
+  useNamedMonitors,
+} from '../api/monitor-lookup.ts';
+import { Picker } from './picker.tsx';
+import { useSettled } from './settled.ts';
+
+/** Its `options` come before the monitors. */
+interface Props extends Omit<ComponentProps<typeof Picker>, 'onText'> {
+  readonly isOffered?: (monitor: MonitorUptime) => boolean;
+}
+
+export function MonitorPicker({ isOffered, options = [], ...props }: Props) {
+  const [text, setText] = useState('');
+  const sought = useSettled(text);
+  const { monitors, hasMore } = useFirstMonitors();
+  const found = useFound(hasMore ? sought : '') ?? [];
+  const picked = useNamedMonitors(hasMore ? props.value.filter((one) => one !== text.trim()) : []);
+  const offered = joinMonitors(found, picked, monitors)
+    .filter((one) => isOffered?.(one) ?? true)
+    .map(({ monitor, name }) => [monitor, name] as const);
+  return <Picker {...props} options={[...options, ...offered]} onText={setText} />;
+}
