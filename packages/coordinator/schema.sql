@@ -598,14 +598,15 @@ begin
                 then jsonb_build_object('type', action, 'deployment', detail -> 'id', 'service', subject,
                                         'version', detail -> 'version', 'outcome', detail -> 'outcome')
                 else jsonb_strip_nulls(jsonb_build_object(
-                       'type', case when verb in ('deleted', 'removed') then 'resource.deleted' else 'resource.written' end,
+                       'type', case when verb in ('deleted', 'removed', 'revoked') then 'resource.deleted' else 'resource.written' end,
                        'kind', kind, 'resource', subject, 'monitor', case when kind = 'monitor' then subject end))
            end order by id)
     from added, split_part(action, '.', 1) as kind, split_part(action, '.', 2) as verb
    where action in ('deployment.added', 'deployment.finished')
       or kind in ('monitor', 'channel', 'routing', 'rotation', 'source', 'slo', 'sla', 'maintenance', 'silence',
-                  'status_page', 'team', 'client')
-         and verb in ('created', 'written', 'updated', 'changed', 'extended', 'ended', 'deleted', 'removed')
+                  'status_page', 'team', 'client', 'region', 'keyring', 'override', 'digest')
+         and verb in ('created', 'added', 'written', 'updated', 'changed', 'extended', 'ended', 'restored', 'approved',
+                      'located', 'location_forgotten', 'published', 'deleted', 'removed', 'revoked')
   having count(*) > 0;
   return null;
 end $function$;
@@ -2287,6 +2288,12 @@ CREATE TABLE region_location (
   CONSTRAINT region_location_pkey PRIMARY KEY (region),
   CONSTRAINT region_location_latitude_check CHECK (latitude >= '-90'::integer::double precision AND latitude <= 90::double precision),
   CONSTRAINT region_location_longitude_check CHECK (longitude >= '-180'::integer::double precision AND longitude <= 180::double precision)
+);
+
+CREATE TABLE region_name (
+  region text NOT NULL,
+  name text NOT NULL,
+  CONSTRAINT region_name_pkey PRIMARY KEY (region)
 );
 
 CREATE TABLE remote_write (

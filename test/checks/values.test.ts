@@ -238,7 +238,6 @@ test.skipIf(because('there is no chromium here', chromium === null))(
     await page.getByRole('button', { name: 'json($.jobs) 3' }).click();
     await page.getByRole('button', { name: 'json($.commit) ab12' }).click();
     await page.getByRole('button', { name: 'json($.ok) true' }).click();
-    await page.getByText('Values to chart or watch').click();
     await page.getByRole('group', { name: 'Value jobs' }).getByLabel('Must stay below').fill('2.5');
     await review(page, 'forms-values');
     await page.getByRole('button', { name: 'Save changes' }).click();

@@ -77,6 +77,7 @@ export * from './selectors/source.ts';
 export * from './monitors/shards.ts';
 export * from './parsing/settings.ts';
 export * from './resources/slo.ts';
+export * from './values/display-name.ts';
 export * from './values/slug.ts';
 export {
   isListed,

@@ -1,6 +1,11 @@
 /** Sets up and tests the first notification channel. */
 import { route } from '@trustmonitor/client';
-import type { ChannelType, DeliveryResource } from '@trustmonitor/protocol';
+import {
+  type Channel,
+  displayName,
+  type ChannelType,
+  type DeliveryResource,
+} from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { Unchecked, write } from '../api/client.ts';
 import { canSubscribe, subscribeThisBrowser } from '../channels/push-subscription.ts';
@@ -25,14 +30,14 @@ const TILES: readonly (readonly [kind: Kind, title: string, hint: string])[] = [
 export function AlertTiles() {
   const mayWrite = useMay('channels:write');
   const [chosen, setChosen] = useState<Kind | null>(null);
-  const [made, setMade] = useState<string | null>(null);
+  const [made, setMade] = useState<Pick<Channel, 'id' | 'name'> | null>(null);
   const act = useAction();
   if (!mayWrite) return null;
   const choose = (kind: Kind): void => {
     setChosen(kind);
     setMade(null);
     act.clear();
-    if (kind === 'webpush') act.run(async () => setMade(await subscribeThisBrowser()));
+    if (kind === 'webpush') act.run(async () => setMade({ id: await subscribeThisBrowser() }));
   };
   return (
     <section className="alert-tiles" aria-label="Where should alerts go?">
@@ -62,7 +67,7 @@ export function AlertTiles() {
       </div>
       <ErrorMessage error={act.error} />
       {made !== null ? (
-        <SendTest key={made} channel={made} />
+        <SendTest key={made.id} channel={made} />
       ) : (
         chosen !== null &&
         chosen !== 'webpush' && (
@@ -72,7 +77,7 @@ export function AlertTiles() {
             only={chosen}
             save={async (channel) => {
               const stored = await write('POST', '/v1/channels', new Unchecked(channel));
-              setMade(stored.id);
+              setMade(stored);
             }}
           />
         )
@@ -81,16 +86,21 @@ export function AlertTiles() {
   );
 }
 
-function SendTest({ channel }: { readonly channel: string }) {
+function SendTest({ channel }: { readonly channel: Pick<Channel, 'id' | 'name'> }) {
   const [delivery, setDelivery] = useState<DeliveryResource | null>(null);
   const act = useAction();
   const send = async (): Promise<void> => {
     setDelivery(null);
-    setDelivery(await write('POST', route('/v1/channels/{id}/test', { id: channel }), undefined));
+    setDelivery(
+      await write('POST', route('/v1/channels/{id}/test', { id: channel.id }), undefined),
+    );
   };
   return (
     <div className="send-test">
-      <Mark tone="up" label="" /> <span>Channel {channel} added.</span>
+      <Mark tone="up" label="" />{' '}
+      <span>
+        Channel <bdi>{displayName(channel)}</bdi> added.
+      </span>
       <button type="button" className="primary" disabled={act.isBusy} onClick={() => act.run(send)}>
         {act.isBusy ? 'Sending…' : 'Send test'}
       </button>

@@ -51,7 +51,7 @@ function useLine(id: string, onTested: () => void) {
 
 export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LineProps) {
   const { channel, reload } = props;
-  const { id } = channel;
+  const { id, name = id } = channel;
   const mayWrite = useMay('channels:write');
   const deliveries = useList(route('/v1/channels/{id}/deliveries', { id }), 10, {
     everyMs: 10_000,
@@ -64,7 +64,7 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
     deliveries.reload,
   );
   return (
-    <section className="channel" aria-label={id}>
+    <section className="channel" aria-label={name}>
       <div className="channel-line">
         <button
           type="button"
@@ -75,7 +75,9 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
         >
           <Icon name="chevron" />
           <Logo type={channel.type} />
-          <b>{id}</b>
+          <b>
+            <bdi>{name}</bdi>
+          </b>
         </button>
         <span className="channel-type muted">{channelKindOf(channel.type).label}</span>
         {channel.client && !channel.only?.monitors ? (
@@ -104,7 +106,7 @@ export function ChannelLine({ onFailing, isUnrouted = false, ...props }: LinePro
       {isOpen && (
         <>
           <Deliveries deliveries={deliveries.data ?? []} />
-          <More list={deliveries} what={`messages to ${id}`} />
+          <More list={deliveries} what={`messages to ${name}`} />
           <History
             path={route('/v1/channels/{id}', { id })}
             mayRestore={mayWrite}

@@ -13,6 +13,7 @@ import { showToast } from '../model/toast.ts';
 import { faultsOf } from '../parts/written-fields.tsx';
 import { Picker } from '../parts/picker.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
+import { useChannelNames } from '../recipients/recipients.ts';
 
 export function DigestSection({ channels }: { readonly channels: readonly Channel[] }) {
   const mayWrite = useMay('channels:write');
@@ -59,6 +60,7 @@ interface FormProps {
 
 function DigestForm({ spec, senders, onSaved }: FormProps) {
   const form = useUnsaved('digest', { to: spec?.to ?? [], chosen: spec?.channel ?? '' });
+  const nameOf = useChannelNames();
   const { to, chosen } = form.values;
   const channel = senders.find((id) => id === chosen) ?? senders[0] ?? '';
   const act = useAction();
@@ -81,7 +83,7 @@ function DigestForm({ spec, senders, onSaved }: FormProps) {
         <Select
           label="Email channel"
           value={channel}
-          options={senders.map((id) => [id, id])}
+          options={senders.map((id) => [id, nameOf(id)])}
           onValue={form.field('chosen').onValue}
         />
         <button type="submit" disabled={act.isBusy}>

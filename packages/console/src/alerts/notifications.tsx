@@ -1,5 +1,5 @@
 /** Who gets what, and whether it arrives: the channels, with the routing beside them. */
-import type { Channel } from '@trustmonitor/protocol';
+import { displayName, type Channel } from '@trustmonitor/protocol';
 import { useCallback, useState, type ReactNode } from 'react';
 import { Unchecked, write } from '../api/client.ts';
 import { useAll, useRead } from '../api/resource.ts';
@@ -99,7 +99,7 @@ function Channels({ all, reload, rules, children }: ChannelsProps) {
     (signal) => listUnrouted(all, signal),
     { isCached: false },
   ).data;
-  const failing = all.map(({ id }) => id).filter((id) => states.get(id) === true);
+  const failing = all.filter(({ id }) => states.get(id) === true).map(displayName);
   return (
     <div className="columns channels">
       <div>

@@ -1,5 +1,6 @@
 import { matchRegions, type RegionResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
+import { regionChoice } from '../model/region-name.ts';
 import { useAll, type Resource } from './resource.ts';
 
 const NONE: readonly RegionResource[] = [];
@@ -17,6 +18,12 @@ export const isVoting = ({ empty }: RegionResource): boolean => empty !== true;
 export function useRegions(): readonly RegionResource[] {
   const all = useRegionsRead().data ?? NONE;
   return useMemo(() => all.filter(isVoting), [all]);
+}
+
+/** Looks up the words for a region's id. */
+export function useRegionWords(): (region: string) => string {
+  const words = new Map(useRegionsRead().data?.map(regionChoice));
+  return (region) => words.get(region) ?? region;
 }
 
 /** The names of the regions that match the patterns (`eu-*`). Stable while they are unchanged. */

@@ -1,10 +1,16 @@
 /** The form to add or edit a channel, which tests the settings before it saves them. */
-import { channelKindOf, newIdOf, type Channel, type ChannelType } from '@trustmonitor/protocol';
+import {
+  displayName,
+  nameBeside,
+  channelKindOf,
+  type Channel,
+  type ChannelType,
+} from '@trustmonitor/protocol';
 import { type ReactNode, useState } from 'react';
 import { getAll, Unchecked, write } from '../api/client.ts';
 import { fieldText, isSame } from '../model/fields.ts';
 import { toggled } from '../model/sets.ts';
-import { freeIdOf } from '../model/new-id.ts';
+import { readableIdOf, requireFreeName } from '../model/new-id.ts';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
@@ -53,7 +59,7 @@ interface Values {
 
 function useChannel({ stored, version, only, isPersonal = false }: ChannelFormProps) {
   const initial: Values = {
-    name: '',
+    name: stored?.name ?? '',
     type: stored?.type ?? only ?? (isPersonal ? 'ntfy' : 'webhook'),
     forgotten: [],
     texts:
@@ -67,13 +73,12 @@ function useChannel({ stored, version, only, isPersonal = false }: ChannelFormPr
   });
   const { name, type, forgotten, texts } = form.values;
   const text = texts[type] ?? {};
-  // Until it has a name, a channel is named after its type.
-  const others = useRead(
-    stored === null && !isPersonal ? `channels ${form.resets}` : null,
-    (signal) => getAll('/v1/channels', 500, signal),
-  );
-  const unnamed = freeIdOf(type, others.data?.map((one) => one.id) ?? []);
-  const id = stored?.id ?? (name.trim() === '' ? unnamed : newIdOf(name));
+  const others =
+    useRead(isPersonal ? null : `channels ${form.resets}`, (signal) =>
+      getAll('/v1/channels', 500, signal),
+    ).data ?? [];
+  const id = stored?.id ?? readableIdOf(name, type, others);
+  const named = { id, ...nameBeside(id, name) };
   const before = stored && { channel: stored, forgotten: new Set(forgotten) };
   const changeText = (changes: ChannelText): void =>
     form.change({ texts: { ...texts, [type]: { ...text, ...changes } } });
@@ -92,7 +97,9 @@ function useChannel({ stored, version, only, isPersonal = false }: ChannelFormPr
     text,
     changeText,
     inputOf,
-    channel: () => channelOf(type, id, text, before),
+    named,
+    others,
+    channel: () => ({ ...channelOf(type, id, text, before), ...named }),
   };
 }
 
@@ -120,6 +127,7 @@ export function ChannelFields(props: ChannelFormProps) {
   };
   const store = async (mayTest: boolean): Promise<void> => {
     form.requireCurrent();
+    if (form.named.name !== stored?.name) requireFreeName(form.named, form.others);
     // An empty selector matches every client's monitors.
     const wasOpen = isSame(stored?.only, {}) && !stored?.client;
     if (isSame(form.text['only'], {}) && !form.text['client'] && !wasOpen)
@@ -127,7 +135,7 @@ export function ChannelFields(props: ChannelFormProps) {
     const needsTest = mayTest && form.isChanged && tested?.error !== null;
     if (needsTest && !(await test())) return;
     await save(form.channel());
-    if (needsTest) showToast(`Test delivered, and ${form.id} saved.`);
+    if (needsTest) showToast(`Test delivered, and ${displayName(form.named)} saved.`);
     form.reset();
   };
   return (
@@ -190,7 +198,7 @@ function placeFields({ stored, only, isPersonal = false, form }: InputsProps) {
     ...fields.filter(({ shape }) => shape === 'monitors' && asksMonitors),
   ];
   const folded = fields.filter((one) => !shown.includes(one));
-  return { shown, folded, isNameFolded: basics > MAX_BESIDE_NAME };
+  return { shown, folded, isNameFolded: stored !== null || basics > MAX_BESIDE_NAME };
 }
 
 function Inputs(props: InputsProps) {
@@ -210,13 +218,14 @@ function Inputs(props: InputsProps) {
         fault={errorAt(`/${one.name}`)}
       />
     );
-  const nameField = asksType && !isPersonal && (
+  const nameField = (asksType || stored !== null) && !isPersonal && (
     <Field
       label="Name"
       {...form.field('name')}
       placeholder={form.id}
-      hint={name.trim() === '' || name === form.id ? '' : `Saved as ${form.id}`}
-      fault={errorAt('/id')}
+      hint={name.trim() === '' || name === form.id ? '' : `Files and commands call it ${form.id}`}
+      maxLength={100}
+      fault={errorAt('/id') ?? errorAt('/name')}
     />
   );
   return (
@@ -231,7 +240,9 @@ function Inputs(props: InputsProps) {
         {shown.map(input)}
       </div>
       <Folded
-        title={nameField && isNameFolded ? 'Name and more options' : 'More options'}
+        title={
+          nameField && isNameFolded && stored === null ? 'Name and more options' : 'More options'
+        }
         note={
           folded.map(form.inputOf).some(({ value, isStored }) => isStored || value !== '') &&
           'customised'

@@ -47,7 +47,7 @@ interface FieldSchema {
   readonly anyOf?: readonly unknown[];
 }
 
-/** The fields that apply to these values, except id and type. */
+/** The fields that apply to these values, except id, name and type. */
 export function fieldsOf(type: ChannelType, values: Fields): ChannelField[] {
   const kind = CHANNEL_KINDS.find((one) => one.type === type);
   if (kind === undefined) throw new Error(`there is no kind ${type}`);
@@ -56,7 +56,7 @@ export function fieldsOf(type: ChannelType, values: Fields): ChannelField[] {
   const schemas = new Map(Object.entries<FieldSchema>(input.properties));
   return [...new Set([...Object.keys(form), ...schemas.keys()])].flatMap((name) => {
     const { when, choices, ...described } = form[name] ?? {};
-    if (name === 'id' || name === 'type') return [];
+    if (['id', 'name', 'type'].includes(name)) return [];
     if (when?.includes(fieldText(values[when[0]]), 1) === false) return [];
     const schema = schemas.get(name) ?? {};
     const shape = shapeOf(schema, secrets.includes(name));

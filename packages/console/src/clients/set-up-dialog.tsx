@@ -21,6 +21,7 @@ import type { Parts } from './client-parts.ts';
 import { ClientPreview } from './client-preview.tsx';
 import { nameOf, planSetUp, type Part, type SetUp, type Target } from './set-up-plan.ts';
 import { useUnsaved } from '../parts/unsaved.tsx';
+import { useChannelNames } from '../recipients/recipients.ts';
 
 interface Props {
   readonly target: Target;
@@ -233,6 +234,7 @@ function ReportFields({
   errorAt,
   mailers,
 }: FieldsProps & { readonly mailers: readonly string[] }) {
+  const channelName = useChannelNames();
   return (
     <>
       <Picker
@@ -246,7 +248,7 @@ function ReportFields({
       {mailers.length > 1 && (
         <Select
           label="Email channel"
-          options={mailers.map((id) => [id, id])}
+          options={mailers.map((id) => [id, channelName(id)])}
           {...field('mailer')}
         />
       )}

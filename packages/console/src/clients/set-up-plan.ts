@@ -1,5 +1,6 @@
 /** Turns the values of a client's set-up into one plan, which the server applies whole or not at all. */
 import {
+  needsDigest,
   IMPORT_OWNER,
   makeClientPage,
   type ChannelType,
@@ -53,7 +54,16 @@ export function planSetUp(target: Target, values: SetUp, existing: Existing) {
     owner: IMPORT_OWNER,
     monitors: [],
     ...('group' in target && { clients: [owner] }),
-    ...(chosen.includes('channel') && { channels: [{ ...channel, client, only: selector }] }),
+    ...(chosen.includes('channel') && {
+      channels: [
+        {
+          ...channel,
+          ...(needsDigest(name) && { name: name.slice(0, 100) }),
+          client,
+          only: selector,
+        },
+      ],
+    }),
     ...(chosen.includes('page') && { statusPages: [page] }),
     ...(chosen.includes('report') && { slas: [sla] }),
   };

@@ -12,6 +12,7 @@ import { useMay } from '../session.tsx';
 import { AddRegion } from './add-region.tsx';
 import { JoinTokens, ReusableTokenForm } from './join-tokens.tsx';
 import { Unvouched } from './unvouched.tsx';
+import { useRegionWords } from '../api/regions.ts';
 
 interface Invited {
   readonly token: JoinTokenResource;
@@ -23,6 +24,7 @@ export function Invite({ agents }: { readonly agents: readonly AgentResource[] }
   const [invited, setInvited] = useState<Invited | null>(null);
   const { data, error, reload } = useResource('/v1/join-regions');
   const act = useAction();
+  const wordsOf = useRegionWords();
   const mayAddRegion = useMay('keys:write');
   const tokens = useFirstPage('/v1/join-tokens', { everyMs: 10_000 });
   const create = async (input: JoinTokenInput): Promise<void> => {
@@ -49,7 +51,9 @@ export function Invite({ agents }: { readonly agents: readonly AgentResource[] }
               disabled={act.isBusy}
               onClick={() => act.run(() => invite(region))}
             >
-              <b>{region}</b>
+              <b>
+                <bdi>{wordsOf(region)}</bdi>
+              </b>
               <span>{plural(agents.filter((one) => one.region === region).length, 'agent')}</span>
             </button>
           ))}

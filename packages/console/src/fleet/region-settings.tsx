@@ -1,8 +1,10 @@
 /** What can be changed about one region. */
+import { nameBeside } from '@trustmonitor/protocol';
 import { route } from '@trustmonitor/client';
 import { write, CONFIRMED } from '../api/client.ts';
 import { reloadAll } from '../api/resource.ts';
-import { useFields } from '../parts/form.tsx';
+import { Field } from '../parts/field.tsx';
+import { ActionForm, Submit, useFields } from '../parts/form.tsx';
 import { useMay } from '../session.tsx';
 import { RegionDrain } from './drain.tsx';
 import { RegionPlace, type RegionProps } from './region-place.tsx';
@@ -14,9 +16,26 @@ export function RegionSettings({ region, reload }: RegionProps) {
     <>
       <RegionDrain region={region} reload={reload} />
       <RegionPlace region={region} reload={reload} />
+      {mayChange && <RegionName region={region} reload={reload} />}
       {mayChange && <RegionAccess region={region} reload={reload} />}
       {mayChange && <RegionRemoval region={region} />}
     </>
+  );
+}
+
+function RegionName({ region: { region, name = '' }, reload }: RegionProps) {
+  const { values, field } = useFields({ name });
+  const at = route('/v1/regions/{region}', { region });
+  const save = () =>
+    write('PATCH', at, { name: nameBeside(region, values.name).name ?? null }).then(reload);
+  return (
+    <details className="region-place">
+      <summary>Rename</summary>
+      <ActionForm className="form-row" work={save} hasErrorBelow>
+        <Field label="Name" maxLength={100} hint={`Its ID stays ${region}`} {...field('name')} />
+        <Submit className="">Save name</Submit>
+      </ActionForm>
+    </details>
   );
 }
 

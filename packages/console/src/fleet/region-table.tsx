@@ -9,6 +9,7 @@ import { Moment } from '../parts/time.tsx';
 import { drawDay, judgeRegion } from './health.ts';
 import { RegionSettings } from './region-settings.tsx';
 import { serverNow } from '../model/server-time.ts';
+import { regionWords } from '../model/region-name.ts';
 
 interface Props {
   readonly agents: readonly AgentResource[];
@@ -51,11 +52,11 @@ function RegionRow({ region, agents, hours, reload }: Props & { readonly region:
         <th scope="row">
           <button
             type="button"
-            aria-label={`Settings of ${name}`}
+            aria-label={`Settings of ${regionWords(region)}`}
             aria-expanded={isOpen}
             onClick={() => setOpen(!isOpen)}
           >
-            <Icon name="chevron" /> {name}
+            <Icon name="chevron" /> <bdi>{regionWords(region)}</bdi>
           </button>{' '}
           <span className="muted">
             {region.private === true ? 'private' : group !== name && group}

@@ -32,6 +32,7 @@ import { useRegions } from '../api/regions.ts';
 import { Pairs, Suggestions } from '../parts/entries.tsx';
 import { Picker } from '../parts/picker.tsx';
 import { MemberFields } from './members.tsx';
+import { regionWords } from '../model/region-name.ts';
 
 const STEP_EDITORS = { requests: StepsEditor, actions: BrowserEditor };
 
@@ -287,7 +288,7 @@ export function Regions(props: PartProps) {
       placeholder={known.some((one) => one.private) ? 'all public regions' : 'all regions'}
       options={known.map((one) => [
         one.region,
-        one.private === true ? `${one.region} (private)` : one.region,
+        one.private === true ? `${regionWords(one)} (private)` : regionWords(one),
       ])}
       value={value.split(', ').filter(Boolean)}
       onValue={(regions) => onValue(regions.join(', '))}

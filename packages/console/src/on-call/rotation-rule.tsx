@@ -63,7 +63,9 @@ export function RuleFields(props: RuleProps) {
   const options = [
     [NEXT, 'The next person in this rotation'] as const,
     ...usePeople().map(([email, name]) => [`person:${email}`, name] as const),
-    ...channels.filter(({ only }) => !only).map(({ id }) => [id, `Channel ${id}`] as const),
+    ...channels
+      .filter(({ only }) => !only)
+      .map(({ id, name = id }) => [id, `Channel ${name}`] as const),
     [EVERYBODY, 'Everybody'] as const,
     ['', 'Nobody'] as const,
   ];

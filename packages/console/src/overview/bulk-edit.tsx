@@ -13,10 +13,11 @@ import { LoadState } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { Picker } from '../parts/picker.tsx';
 import { PagedBox } from '../recipients/preview.tsx';
-import { useEscalations } from '../recipients/recipients.ts';
+import { useChannelNames, useEscalations } from '../recipients/recipients.ts';
 import { useSession } from '../session.tsx';
 import { EditForm, type EditProps } from './bulk-form.tsx';
 import { describeSchedule, writeSchedule } from './schedule-change.ts';
+import { regionChoice } from '../model/region-name.ts';
 
 const EDITS = {
   move: MoveEdit,
@@ -91,6 +92,7 @@ function ChannelsEdit(props: EditProps) {
   const escalations = useEscalations();
   const [ids, setIds] = useState<string[]>([]);
   const [chosen, setChosen] = useState('');
+  const nameOf = useChannelNames();
   const isRouted = ids.length === 0;
   const name = escalations.find(({ id }) => id === chosen)?.name ?? 'routing rules';
   const routed = { channels: null, ...(escalations.length > 0 && { escalation: chosen || null }) };
@@ -99,7 +101,9 @@ function ChannelsEdit(props: EditProps) {
       {...props}
       change={() => ({ action: 'set-channels', ...(isRouted ? routed : { channels: ids }) })}
       action={(words) => `${isRouted ? `Use ${name}` : 'Set channels'} for ${words}`}
-      done={(words) => `Alerts of ${words} go ${isRouted ? `by ${name}` : `to ${ids.join(', ')}`}.`}
+      done={(words) =>
+        `Alerts of ${words} go ${isRouted ? `by ${name}` : `to ${ids.map(nameOf).join(', ')}`}.`
+      }
     >
       <LoadState of={channels} />
       <div className="editor-form">
@@ -117,7 +121,9 @@ function ChannelsEdit(props: EditProps) {
         <Picker
           label="Or only these channels"
           options={
-            channels.data?.filter(({ only }) => !only).map(({ id }) => [id, id] as const) ?? []
+            channels.data
+              ?.filter(({ only }) => !only)
+              .map(({ id, name: own = id }) => [id, own] as const) ?? []
           }
           value={ids}
           onValue={setIds}
@@ -238,10 +244,7 @@ function ScheduleEdit(props: EditProps) {
       <Picker
         label="Regions"
         placeholder="unchanged"
-        options={[
-          ['*', 'all public regions'],
-          ...known.map(({ region }) => [region, region] as const),
-        ]}
+        options={[['*', 'all public regions'], ...known.map(regionChoice)]}
         value={regions}
         onValue={setRegions}
       />

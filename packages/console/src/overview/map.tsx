@@ -11,6 +11,7 @@ import { HEIGHT, WIDTH, WorldMap, pointOf } from './world-map.tsx';
 import { paths } from '../routes.ts';
 import { toneOf } from './region-tone.ts';
 import { useNow } from '../model/now.ts';
+import { regionWords } from '../model/region-name.ts';
 
 const MARK_PX = 18;
 
@@ -80,7 +81,7 @@ export function RegionMarks({ placed, hovered }: MarksProps) {
             className={`map-mark tone-${tone}${hovered === region.region ? ' pointed' : ''}`}
             data-map-region={region.region}
             style={placeOf(points[i] ?? { x: 0, y: 0 }, width)}
-            title={`${region.region}: ${tone}`}
+            title={`${regionWords(region)}: ${tone}`}
             aria-hidden="true"
           >
             {lastMs !== null && <i key={lastMs} className="pulse" />}

@@ -14,10 +14,12 @@ import { useUnsaved } from '../parts/unsaved.tsx';
 import { useMay } from '../session.tsx';
 import { useMonitorNames } from '../api/overview.ts';
 import { SelectorPicker } from '../parts/selector-picker.tsx';
+import { useChannelNames } from '../recipients/recipients.ts';
 
 export function Teams({ teams }: { readonly teams: Resource<{ data: TeamResource[] }> }) {
   const isAdmin = useMay('admin');
   const nameOf = useMonitorNames();
+  const channelName = useChannelNames();
   const [edited, setEdited] = useState<TeamResource | 'new' | null>(null);
   const all = teams.data?.data ?? [];
   const close = (): void => {
@@ -47,7 +49,8 @@ export function Teams({ teams }: { readonly teams: Resource<{ data: TeamResource
               <p className="muted">
                 {plural(team.monitors, 'monitor')}: {namesOf(team.selector, nameOf)}
                 {team.statusPages?.map((id) => ` · status page ${id}`)}
-                {team.channels.length > 0 && ` · notifies ${team.channels.join(', ')}`}
+                {team.channels.length > 0 &&
+                  ` · notifies ${team.channels.map(channelName).join(', ')}`}
               </p>
             </div>
             {isAdmin && (
@@ -119,10 +122,10 @@ function TeamForm({ team, all, onDone }: FormProps) {
       {known.length > 0 && (
         <div className="boxes" role="group" aria-label="Channels that it can notify">
           <span className="muted">Can notify:</span>
-          {known.map(({ id }) => (
+          {known.map(({ id, name = id }) => (
             <Checkbox
               key={id}
-              label={id}
+              label={name}
               checked={channels.includes(id)}
               onCheck={(isOn) =>
                 setChannels(isOn ? [...channels, id] : channels.filter((one) => one !== id))

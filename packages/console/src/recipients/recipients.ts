@@ -6,15 +6,22 @@ import { usePeople } from './overrides.tsx';
 import type { Choices } from '../parts/written-fields.tsx';
 import { may, useSession } from '../session.tsx';
 
+const useChannels = () =>
+  useRead(useMayList() ? 'all /v1/channels' : null, (signal) => getAll('/v1/channels', 500, signal))
+    .data ?? [];
+
+/** The id stands in for a channel without a name. */
+export function useChannelNames(): (id: string) => string {
+  const names = new Map(useChannels().map(({ id, name }) => [id, name]));
+  return (id) => names.get(id) ?? id;
+}
+
 /** Those that a monitor or an SLO can name. */
 export function useRecipients(): Choices {
-  const channels =
-    useRead(useMayList() ? 'all /v1/channels' : null, (signal) =>
-      getAll('/v1/channels', 500, signal),
-    ).data ?? [];
+  const channels = useChannels();
   return [
     ...useOnCallRecipients(),
-    ...channels.flatMap(({ id, only }) => (only ? [] : [[id, id] as const])),
+    ...channels.flatMap(({ id, name = id, only }) => (only ? [] : [[id, name] as const])),
   ];
 }
 

@@ -25,7 +25,8 @@ export function EmailForm({ value, onValue, work, children }: Props) {
   // `work` may take recipients out, which the picker would still show as typed text.
   const [attempts, setAttempts] = useState(0);
   if (channels.data === null) return <LoadState of={channels} />;
-  const senders = channels.data.filter(({ type }) => type === 'email').map(({ id }) => id);
+  const mailers = channels.data.filter(({ type }) => type === 'email');
+  const senders = mailers.map(({ id }) => id);
   const channel = senders.includes(value.channel) ? value.channel : senders[0];
   if (channel === undefined) {
     return (
@@ -52,7 +53,7 @@ export function EmailForm({ value, onValue, work, children }: Props) {
       {senders.length > 1 && (
         <Select
           label="Email channel"
-          options={senders.map((id) => [id, id])}
+          options={mailers.map(({ id, name = id }) => [id, name])}
           value={channel}
           onValue={(one) => onValue({ ...value, channel: one })}
         />

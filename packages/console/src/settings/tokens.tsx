@@ -3,13 +3,14 @@ import { route } from '@trustmonitor/client';
 import { DAY_MS, nameToken, type CreatedToken, type TokenResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
-import { useAll } from '../api/resource.ts';
+import { useAll, useFirstPage } from '../api/resource.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Copyable, LoadState, Section } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { serverNow } from '../model/server-time.ts';
+import { useMay } from '../session.tsx';
 
 export function Tokens({ mayWrite }: { readonly mayWrite: boolean }) {
   const tokens = useAll('/v1/tokens', 500);
@@ -34,6 +35,7 @@ interface TokenProps {
 
 function Token({ token, mayWrite, reload }: TokenProps) {
   const { id, scopes, team, state, expiresAt, lastUsedAt } = token;
+  const teams = useFirstPage(useMay('users:read') && team !== undefined ? '/v1/teams' : null).data;
   return (
     <li>
       <div className="grow">
@@ -43,7 +45,9 @@ function Token({ token, mayWrite, reload }: TokenProps) {
         {state !== 'active' && <span className="tag">{state}</span>}
         <p className="muted">
           {scopes.join(', ')}
-          {team !== undefined && ` for the team ${team}`} ·{' '}
+          {team !== undefined &&
+            ` for the team ${teams?.find((one) => one.id === team)?.name ?? team}`}{' '}
+          ·{' '}
           {lastUsedAt === null ? (
             'never used'
           ) : (

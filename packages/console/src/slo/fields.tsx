@@ -12,6 +12,7 @@ import { BoxesAt, Fold, SelectAt, TextAt, type WrittenProps } from '../parts/wri
 import { PagedBox } from '../recipients/preview.tsx';
 import { useIsLimited } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
+import { regionChoice } from '../model/region-name.ts';
 
 const NEW_SLO = { target: 99.9 };
 
@@ -70,7 +71,7 @@ const COUNTS = [
 ] as const;
 
 function SloFields(of: WrittenProps) {
-  const regions = useRegions().map(({ region }) => [region, region] as const);
+  const regions = useRegions().map(regionChoice);
   const hasLatency = of.written['latency'] !== undefined;
   return (
     <>

@@ -1,13 +1,16 @@
 /** Adds or edits a source. */
 import { route } from '@trustmonitor/client';
 import {
+  displayName,
+  nameBeside,
   ESCALATION_LABEL,
   completeSource,
   pickBy,
-  slugOf,
   type Source,
 } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
+import { useAll } from '../api/resource.ts';
+import { readableIdOf, requireFreeName } from '../model/new-id.ts';
 import { Pairs } from '../parts/entries.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
@@ -38,7 +41,7 @@ function toValues(source: Source | null) {
   const { [ESCALATION_LABEL]: chosen = '', ...others } = source?.labels ?? {};
   return {
     escalation: chosen,
-    name: source?.id ?? '',
+    name: source === null ? '' : displayName(source),
     type: source?.type ?? 'alertmanager',
     // Until one is chosen, it follows the type.
     urgency: source?.urgency ?? '',
@@ -49,29 +52,36 @@ function toValues(source: Source | null) {
   };
 }
 
-function toSource(values: ReturnType<typeof toValues>, stored: Source | null): Source {
+function toSource(
+  values: ReturnType<typeof toValues>,
+  stored: Source | null,
+  others: readonly Source[],
+): Source {
   const { name, type, escalation, labels: own, ...texts } = values;
   const labels = { ...own, ...(escalation !== '' && { [ESCALATION_LABEL]: escalation }) };
+  const id = stored?.id ?? readableIdOf(name, type, others);
   return {
     ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text.trim() !== '')),
     ...(Object.keys(labels).length > 0 && { labels }),
-    id: stored?.id ?? slugOf(name),
+    id,
+    ...nameBeside(id, name),
     type,
   };
 }
 
 /** Without what is still to be typed. */
 function toQuestion({ id, type, group, labels = {} }: Source) {
-  return { source: { id: id || 'new', type, group, labels: pickBy(labels, Boolean) } };
+  return { source: { id, type, group, labels: pickBy(labels, Boolean) } };
 }
 
 export function SourceForm({ source, onDone }: FormProps) {
   const initial = toValues(source);
-  const form = useUnsaved(`source ${initial.name}`, initial, {
+  const form = useUnsaved(`source ${source?.id ?? ''}`, initial, {
     version: source && JSON.stringify(initial),
   });
   const { field, values } = form;
-  const body = toSource(values, source);
+  const others = useAll('/v1/sources', 500).data ?? [];
+  const body = toSource(values, source, others);
   const { urgency = 'by-severity' } = completeSource(body, source);
   const close = (id?: string): void => {
     form.reset();
@@ -79,6 +89,7 @@ export function SourceForm({ source, onDone }: FormProps) {
   };
   const submit = async (): Promise<void> => {
     form.requireCurrent();
+    if (body.name !== source?.name) requireFreeName(body, others);
     await write(
       'PUT',
       route('/v1/sources/{id}', { id: body.id }),
@@ -91,9 +102,14 @@ export function SourceForm({ source, onDone }: FormProps) {
     <ActionForm className="opened" work={submit}>
       {form.notice}
       <div className="form-grid">
-        {source === null && (
-          <Field label="Name" required autoFocus placeholder="infra" {...field('name')} />
-        )}
+        <Field
+          label="Name"
+          required
+          autoFocus
+          maxLength={100}
+          placeholder="infra"
+          {...field('name')}
+        />
         <Select label="Type" options={TYPES} {...field('type')} />
         <NotifySelect {...field('escalation')} />
         <Select label="Page for" options={URGENCIES} {...field('urgency')} value={urgency} />

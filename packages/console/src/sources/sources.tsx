@@ -1,6 +1,6 @@
 /** The tools that send their alerts here, and the lines to paste into each. */
 import { route } from '@trustmonitor/client';
-import type { SourceResource } from '@trustmonitor/protocol';
+import { displayName, type SourceResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { reloadAll, useResource } from '../api/resource.ts';
@@ -63,7 +63,7 @@ export function SourcesPage() {
                   </button>
                   <button
                     type="button"
-                    aria-label={`Edit ${id}`}
+                    aria-label={`Edit ${displayName(source)}`}
                     onClick={() => setPanel({ name: 'edit', id })}
                   >
                     Edit
@@ -106,7 +106,9 @@ function Summary({ source }: { readonly source: SourceResource }) {
   const { unreadableAlerts, unreachedAlerts } = source;
   return (
     <div className="grow">
-      <b>{id}</b>
+      <b>
+        <bdi>{displayName(source)}</bdi>
+      </b>
       <p className="muted">
         <Logo type={type} /> {TYPE_NAMES[type]} ·{' '}
         <Link to={`${paths.alerts}?source=${id}`}>{plural(openAlerts, 'open alert')}</Link> ·{' '}

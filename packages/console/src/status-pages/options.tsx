@@ -317,7 +317,7 @@ function Updates({ page, change }: OptionsProps) {
   const { data } = useAll('/v1/channels', 500);
   const senders = (data ?? [])
     .filter(({ type }) => type === 'email')
-    .map(({ id }) => [id, `On, through the channel “${id}”`] as const);
+    .map(({ id, name = id }) => [id, `On, through the channel “${name}”`] as const);
   const { channel = '', webhooks = false } = page.updates ?? {};
   const set = (by: string, hasWebhooks: boolean): void => {
     const updates = { ...(by === '' ? {} : { channel: by }), webhooks: hasWebhooks };

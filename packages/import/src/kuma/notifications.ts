@@ -1,5 +1,11 @@
 /** Notification settings of Uptime Kuma (server/notification-providers) -> channels. */
-import { listAddressSecrets, newIdOf, type ChannelInput } from '@trustmonitor/protocol';
+import {
+  nameBeside,
+  needsDigest,
+  listAddressSecrets,
+  newIdOf,
+  type ChannelInput,
+} from '@trustmonitor/protocol';
 import { UniqueNames } from '../unique-names.ts';
 import { noteRetiredConnector, noteStartTls, notesAt, type AddNote, type Note } from '../notes.ts';
 import { readFields } from '../read-fields.ts';
@@ -163,6 +169,7 @@ export function readNotifications(
     const id = taken.claim(newIdOf(name));
     idOf.set(numberOf(row['id']) ?? 0, id);
     const input = readFields(config, notificationGuide(type), note, (one): Fields => ({
+      ...(needsDigest(name) && nameBeside(id, name.slice(0, 100))),
       ...make(one, note),
       ...(timezone !== null && timezone !== 'UTC' && { timezone }),
       ...readWording(type, one, timezone, note),

@@ -143,9 +143,12 @@ export const IncidentFinding = Strict({
 });
 export type IncidentFinding = Static<typeof IncidentFinding>;
 
-/** Only for a personal channel that still exists. */
+/** Only for a channel that still exists. */
 const ChannelName = Type.Optional(
-  Type.String({ description: 'Whose personal channel it is.', examples: ['Ada Lovelace (mail)'] }),
+  Type.String({
+    description: 'The channel’s name, or whose personal channel it is.',
+    examples: ['Ada Lovelace (mail)'],
+  }),
 );
 
 export const TimelineEntry = Type.Union([

@@ -3,6 +3,7 @@ import { Shortage } from '../messages/beat.ts';
 import { AgentDiagnostics } from '../messages/diagnostics.ts';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { AgentDrainResource, DrainResource } from './drain.ts';
+import { DisplayName } from '../parsing/display-name.ts';
 
 /** The region's canaries fail, its agents forge results, or none of them is connected. */
 export const QuarantineReason = Type.Enum(['canaries', 'flagged', 'lost']);
@@ -69,6 +70,7 @@ export const RegionResource = Strict({
   id: Slug,
   /** The same as `id`. */
   region: Slug,
+  name: Type.Optional(DisplayName),
   group: Slug,
   /** It checks only the monitors that name it. Absent for other regions. */
   private: Type.Optional(Type.Boolean()),

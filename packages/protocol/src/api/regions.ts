@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict } from '../schema.ts';
 import { RegionResource } from './network.ts';
+import { DisplayName } from '../parsing/display-name.ts';
 
 /** Its provider or network: one group has one vote. Default: the region's name. */
 const group = Type.Optional(Slug);
@@ -15,9 +16,16 @@ const access = {
   team: Type.Optional(Nullable(Slug)),
 };
 
+const name = Type.Optional(
+  Type.With(Nullable(DisplayName), {
+    description: 'Shown beside its id, in any script. Null removes it.',
+  }),
+);
+
 export const RegionInput = Strict({
   id: Type.Optional(Slug),
   region: Type.Optional(Type.With(Slug, { description: 'The same as `id`.' })),
+  name,
   group,
   ...access,
   passphrase,
@@ -38,7 +46,7 @@ export const WrittenRegion = Strict({
 export type WrittenRegion = Static<typeof WrittenRegion>;
 
 /** What is left out stays as it is. */
-export const RegionChangeInput = Strict({ ...access, passphrase });
+export const RegionChangeInput = Strict({ name, ...access, passphrase });
 export type RegionChangeInput = Static<typeof RegionChangeInput>;
 
 export const RegionRemovalInput = Strict({ passphrase });

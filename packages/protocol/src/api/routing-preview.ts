@@ -42,6 +42,8 @@ export const RoutingPreview = Strict({
   recipients: Type.Array(
     Strict({
       channel: Type.String(),
+      /** For a shared channel that has one. */
+      channelName: Type.Optional(Type.String()),
       /** The name of the person whose own channel it is. */
       person: Nullable(Type.String()),
       /** How that person is notified. */

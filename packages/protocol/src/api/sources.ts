@@ -5,6 +5,7 @@ import { inputParserOf, writtenText } from '../parsing/text.ts';
 import { Count, LABELS_LIMIT, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { DAY_MS, parseDuration } from '../values/duration.ts';
 import { OwnerName } from './owner.ts';
+import { DisplayName } from '../parsing/display-name.ts';
 
 export const SOURCE_TYPES = ['alertmanager', 'grafana', 'pagerduty'] as const;
 export const SOURCE_URGENCIES = ['high', 'by-severity'] as const;
@@ -16,6 +17,7 @@ const duration = (description: string) =>
 
 export const Source = Strict({
   id: Slug,
+  name: Type.Optional(DisplayName),
   type: Type.Enum(SOURCE_TYPES, {
     description: "Alertmanager's webhook, Grafana's webhook, or PagerDuty's Events API v2.",
   }),

@@ -12,6 +12,7 @@ import { Slug, Strict } from '../schema.ts';
 import { OwningClient, Selector } from '../selectors/selector.ts';
 import { mapValues } from '../values/objects.ts';
 import { Wording } from './wording.ts';
+import { DisplayName } from '../parsing/display-name.ts';
 
 /** A secret's input schema and displayed schema. */
 interface SecretField {
@@ -118,10 +119,12 @@ const Only = Type.Optional(
   }),
 );
 
+const Name = Type.Optional(DisplayName);
 const OwnWording = Type.Optional(Wording);
 
 type Common<T extends string, F extends TProperties> = {
   id: typeof Slug;
+  name: typeof Name;
   type: TLiteral<T>;
   timezone: typeof ChannelTimezone;
   lastResort: typeof LastResort;
@@ -155,6 +158,7 @@ export function channelKind<const T extends string, F extends TProperties, S ext
 ): ChannelKind<T, F, S> {
   const common = {
     id: Slug,
+    name: Name,
     type: Type.Literal(type),
     ...fields,
     timezone: ChannelTimezone,

@@ -11,10 +11,13 @@ const DIGEST_LENGTH = 10;
 /** Non-Latin letters and flags, which distinguish names but are lost in a slug. */
 const LOST = /(?!\p{Script=Latin}|\p{Script=Common})\p{L}|\p{Regional_Indicator}/u;
 
+/** Whether an id made from the name would be unreadable, as that of `東京`. */
+export const needsDigest = (name: string): boolean =>
+  latinOf(name, MAX_LENGTH) === '' || LOST.test(name);
+
 /** `Checkout API (EU)` becomes `checkout-api-eu`; `Магазин` becomes `id-` and ten characters. */
 export function slugOf(name: string): string {
-  const latin = latinOf(name, MAX_LENGTH);
-  if (latin !== '' && !LOST.test(name)) return latin;
+  if (!needsDigest(name)) return latinOf(name, MAX_LENGTH);
   const rest = latinOf(name, MAX_LENGTH - DIGEST_LENGTH - 1);
   return `${rest === '' ? 'id' : rest}-${digestOf(name)}`;
 }

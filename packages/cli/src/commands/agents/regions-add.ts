@@ -18,6 +18,7 @@ import { dryRunOption, findRootKey, withSigning, type RegionOptions } from './re
 import { jsonOption, withApi, votingGroupOption } from '../../platform/input/options.ts';
 
 interface Options extends RegionOptions {
+  readonly name?: string;
   readonly votingGroup?: string;
   readonly private?: boolean;
   readonly team?: string;
@@ -28,11 +29,12 @@ interface Options extends RegionOptions {
 
 export function addRegionCommand(context: Context): Command {
   return withSigning(new Command('add'))
-    .addOption(votingGroupOption(' (default: its name)'))
+    .addOption(votingGroupOption(' (default: its id)'))
     .description(
       'add a region, print the command that joins its first agent, and vouch for that agent',
     )
-    .argument('<region>', 'its name, such as eu-west')
+    .argument('<region>', 'its id, such as eu-west')
+    .option('--name <name>', 'shown beside its id, in any script')
     .option('--private', 'check only the monitors that name it, also in its own network')
     .option('--team <team>', 'the only team that may use this private region')
     .addOption(new Option('--operator <name>', 'who runs agents there').conflicts('private'))
@@ -40,7 +42,7 @@ export function addRegionCommand(context: Context): Command {
       new Option(
         '--request <file>',
         'write the change there unsigned, to sign it on another machine',
-      ).conflicts(['rootKey', 'team']),
+      ).conflicts(['rootKey', 'team', 'name']),
     )
     .option('--no-wait', 'return at once on a terminal too; the root still vouches')
     .option(...jsonOption)
@@ -62,7 +64,7 @@ export function waitCommand(context: Context): Command {
 
 async function add(region: string, options: Options, context: Context): Promise<void> {
   const { terminal, settings } = context;
-  const { votingGroup: group = region, private: isPrivate = false, team } = options;
+  const { votingGroup: group = region, private: isPrivate = false, team, name } = options;
   requireName(region, 'the region');
   requireName(group, '--voting-group');
   // First, so that nothing is signed if no line can follow.
@@ -85,8 +87,10 @@ async function add(region: string, options: Options, context: Context): Promise<
     terminal.say(`Once its agent is online, have the root vouch for it: ${vouch} --request FILE`);
     return;
   }
-  if (isPrivate)
-    await api.patch(route('/v1/regions/{region}', { region }), KeyRingResource, access);
+  if (isPrivate || name !== undefined) {
+    const change = { ...access, ...(name !== undefined && { name }) };
+    await api.patch(route('/v1/regions/{region}', { region }), KeyRingResource, change);
+  }
   const token = await api.invite({ region });
   const isAwaited =
     ring.succession === 'witnessed' &&
@@ -129,6 +133,6 @@ function requireName(name: string, where: string): void {
   if (parserOf(Slug).check(name)) return;
   throw new TrustMonitorError('config.invalid', message, {
     where,
-    hint: 'use lower-case letters, digits and dashes, such as eu-west',
+    hint: 'use lower-case letters, digits and dashes, such as eu-west. --name takes any script',
   });
 }

@@ -10,6 +10,7 @@ import { isDeferred, withRoot } from '../evidence/keys/options.ts';
 import { dryRunOption, findRootKey, withSigning, type RegionOptions } from './regions-options.ts';
 
 interface SetOptions extends RegionOptions {
+  readonly name?: string;
   readonly private?: true;
   readonly public?: true;
   readonly team?: string | false;
@@ -21,8 +22,14 @@ interface RemoveOptions extends RegionOptions {
 
 export function setRegionCommand(context: Context): Command {
   return withRoot(new Command('edit'))
-    .description('make a region private or public, or give it to a team')
-    .argument('<region>', 'its name')
+    .description('rename a region, make it private or public, or give it to a team')
+    .argument('<region>', 'its id')
+    .addOption(
+      new Option('--name <name>', 'shown beside its id, in any script; "" removes it').conflicts([
+        'draft',
+        'request',
+      ]),
+    )
     .option('--private', 'check only the monitors that name it, also in its own network')
     .addOption(
       new Option('--public', 'also check the monitors that name no regions').conflicts('private'),
@@ -53,14 +60,14 @@ export function removeRegionCommand(context: Context): Command {
 
 async function set(region: string, options: SetOptions, context: Context): Promise<void> {
   const { terminal, settings } = context;
-  const { team, private: isPrivate = false } = options;
+  const { name, team, private: isPrivate = false } = options;
   const access = {
     ...((isPrivate || options.public) && { private: isPrivate }),
     ...(team !== undefined && { team: team === false ? null : team }),
   };
-  if (Object.keys(access).length === 0) {
+  if (Object.keys(access).length === 0 && name === undefined) {
     throw new TrustMonitorError('config.invalid', 'there is nothing to change', {
-      hint: 'add --private, --public, --team ID or --no-team',
+      hint: 'add --name, --private, --public, --team ID or --no-team',
     });
   }
   const api = await connectApi(options, settings);
@@ -76,7 +83,8 @@ async function set(region: string, options: SetOptions, context: Context): Promi
     }));
     if (isDeferred(options)) return;
   }
-  await api.patch(route('/v1/regions/{region}', { region }), KeyRingResource, access);
+  const change = { ...access, ...(name !== undefined && { name: name || null }) };
+  await api.patch(route('/v1/regions/{region}', { region }), KeyRingResource, change);
   terminal.say(`Changed ${region}.`);
 }
 

@@ -59,7 +59,10 @@ function votesCell({ empty, quarantine, drain }: RegionResource): Cell {
 }
 
 const COLUMNS: Column<RegionResource>[] = [
-  { title: 'REGION', cell: ({ region }) => region },
+  {
+    title: 'REGION',
+    cell: ({ region, name }) => (name === undefined ? region : `${region} (${name})`),
+  },
   { title: 'VOTING GROUP', cell: ({ group }) => group },
   {
     title: 'AGENTS ALIVE',

@@ -36,6 +36,7 @@ routing. \`channels test ID\` sends a test message.`,
   none: null,
   columns: [
     { title: 'CHANNEL', cell: ({ id }) => id },
+    { title: 'NAME', cell: ({ name }) => name ?? '-' },
     { title: 'TYPE', cell: ({ type, only }) => (only ? `${type}, limited` : type) },
   ],
   async warn({ id, only }, { api, terminal }) {

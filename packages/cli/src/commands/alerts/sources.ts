@@ -114,6 +114,7 @@ function print(
   const { address, labels = {} } = source;
   const facts = [
     { name: 'Source', text: `${source.id} (${source.type})` },
+    { name: 'Name', text: source.name ?? '' },
     { name: 'URL', text: address?.url ?? 'hidden: it needs the scope channels:write' },
     { name: 'Group', text: source.group ?? '' },
     {
@@ -158,6 +159,7 @@ const describeProblem = ({ lastProblem }: SourceResource): string =>
 
 const COLUMNS: Column<SourceResource>[] = [
   { title: 'SOURCE', cell: ({ id }) => id },
+  { title: 'NAME', cell: ({ name }) => name ?? '-' },
   { title: 'TYPE', cell: ({ type }) => type },
   { title: 'OPEN', cell: ({ openAlerts }) => String(openAlerts) },
   { title: 'LAST ALERT', cell: describeLast },

@@ -15,12 +15,12 @@ export const HEARD: Signal = { action: 'resolve', key: SILENT_KEY, resolution: '
 
 /** One that is still being set up wakes nobody. */
 export function reportSilence(
-  { definition: { id }, firedAt }: StoredSource,
+  { definition: { id, name = id }, firedAt }: StoredSource,
   withinMs: number,
 ): Signal {
   const content = {
     severity: firedAt === null ? 'warning' : 'critical',
-    summary: `Source ${id} ${firedAt === null ? 'has sent nothing yet' : 'is silent'}`,
+    summary: `Source ${name} ${firedAt === null ? 'has sent nothing yet' : 'is silent'}`,
     details: `Nothing has fired for ${formatSpan(withinMs)}. Alerts may be missing, and recent recoveries may be false.`,
     advice: 'Check that the sender runs, can reach this server, and repeats its Watchdog alert.',
     labels: { alertname: 'SourceSilent' },
@@ -29,10 +29,10 @@ export function reportSilence(
   return { action: 'fire', key: SILENT_KEY, isMeta: true, content };
 }
 
-export function reportLoss({ id }: Source, details: string): Signal {
+export function reportLoss({ id, name = id }: Source, details: string): Signal {
   const content = {
     severity: 'critical',
-    summary: `Alerts of source ${id} are not getting through`,
+    summary: `Alerts of source ${name} are not getting through`,
     details,
     labels: { alertname: 'SourceOverLimit' },
     links: [],
@@ -41,10 +41,14 @@ export function reportLoss({ id }: Source, details: string): Signal {
 }
 
 /** One that is still being set up wakes nobody. */
-export function reportUnreadable({ id }: Source, details: string, hasFired: boolean): Signal {
+export function reportUnreadable(
+  { id, name = id }: Source,
+  details: string,
+  hasFired: boolean,
+): Signal {
   const content = {
     severity: hasFired ? 'critical' : 'warning',
-    summary: `Source ${id} sends alerts that cannot be read`,
+    summary: `Source ${name} sends alerts that cannot be read`,
     details,
     advice: `Fix the sender. To see how many were lost: trustmonitor sources show ${id}`,
     labels: { alertname: 'SourceUnreadable' },
@@ -57,10 +61,10 @@ export const describeUnreached = ({ severity, summary }: Unreached): string =>
   `An alert of severity ${severity} reached nobody: ${summary}`;
 
 /** One severity higher, or it would reach nobody either. */
-export function reportUnreached({ id }: Source, first: Unreached): Signal {
+export function reportUnreached({ id, name = id }: Source, first: Unreached): Signal {
   const content = {
     severity: first.severity === 'info' ? 'warning' : 'error',
-    summary: `An alert of source ${id} reached nobody`,
+    summary: `An alert of source ${name} reached nobody`,
     details: `${describeUnreached(first)}\nFurther ones of that severity are only counted.`,
     advice: `Add a route for the severity ${first.severity}, or page for every severity: trustmonitor sources edit ${id} --urgency high`,
     labels: { alertname: 'SourceUnreached' },
@@ -69,10 +73,10 @@ export function reportUnreached({ id }: Source, first: Unreached): Signal {
   return { action: 'fire', key: UNREACHED_KEY, isMeta: true, content };
 }
 
-export function reportTest({ id }: Source, by: string): Firing {
+export function reportTest({ id, name = id }: Source, by: string): Firing {
   const content = {
     severity: 'critical',
-    summary: `Test alert of source ${id}`,
+    summary: `Test alert of source ${name}`,
     details: `Nothing is wrong: ${by} is testing who is paged.`,
     advice: `Acknowledge or resolve it. It resolves by itself after ${formatSpan(TEST_MS)}.`,
     labels: { alertname: 'SourceTest' },

@@ -29,6 +29,7 @@ import {
 } from '../../platform/store/private-regions.ts';
 import type { Enrolment } from '../enrolment/enrolment.ts';
 import { planRegion, type PlanDeps } from './plan.ts';
+import { nameRegion } from './region-names-table.ts';
 import { forgetRegion } from './regions-table.ts';
 import { openRootKey, publishAsRoot, type RootKeyDeps } from './root-key.ts';
 import { stopHolding } from '../../platform/store/held-commit.ts';
@@ -43,7 +44,7 @@ const POLL_MS = 250;
 
 export async function addRegion(
   region: string,
-  { passphrase, ...wanted }: WantedRegion,
+  { passphrase, name, ...wanted }: WantedRegion,
   actor: Actor,
   deps: RegionChangeDeps,
 ): Promise<void> {
@@ -62,12 +63,13 @@ export async function addRegion(
   const operator = access.private === true ? PRIVATE_OPERATOR : null;
   const regions = [...delegation.regions, { region, group, operator }];
   await publishAsRoot({ ...ring, delegation: { ...delegation, regions } }, root, actor, deps);
+  if (name) await deps.database.transaction((tx) => nameRegion(tx, region, name, actor));
   if (access.private === true) await changeRegion(region, access, actor, deps);
 }
 
 export async function changeRegion(
   region: string,
-  { passphrase, ...wanted }: WantedRegion,
+  { passphrase, name, ...wanted }: WantedRegion,
   actor: Actor,
   deps: RegionChangeDeps,
 ): Promise<void> {
@@ -85,6 +87,7 @@ export async function changeRegion(
     await publishAsRoot(withPrivacy(keyRings.ring, region, isPrivate), root, actor, deps);
   }
   await followPrivateRegions(database, keyRings.ring);
+  if (name !== undefined) await database.transaction((tx) => nameRegion(tx, region, name, actor));
   const team = (await selectRegionTeams(database)).get(region) ?? null;
   if (!needsRoot && (wanted.team === undefined || wanted.team === team)) return;
   await database.transaction(async (tx) => {

@@ -25,7 +25,8 @@ export async function forgetRegion(tx: Queryable, region: string): Promise<void>
     `with drains as (delete from drain where kind = 'region' and name = $1),
           quarantines as (delete from quarantine where region = $1),
           tokens as (delete from join_token where region = $1),
-          locations as (delete from region_location where region = $1)
+          locations as (delete from region_location where region = $1),
+          names as (delete from region_name where region = $1)
      delete from agent_status where region = $1`,
     [region],
   );

@@ -16,6 +16,7 @@ import type { KeyedDelivery } from '../../recipients/channels/deliveries-table.t
 import type { Acknowledgement } from '../../messages/kind.ts';
 import type { AlertMessage } from '../../messages/story.ts';
 import type { Person } from '../../recipients/on-call/people.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
 
 export interface Alert {
   /** That of its incident, warning or notice. */
@@ -59,6 +60,7 @@ export const readScope = (
 export interface AlertRouting {
   readonly config: RoutingConfig;
   readonly people: readonly Person[];
+  readonly channels: readonly StoredChannel[];
 }
 
 export interface AlertQuery {

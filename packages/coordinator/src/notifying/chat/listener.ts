@@ -22,7 +22,12 @@ import { polled } from '../../platform/store/has-rows.ts';
 import { unsealChannel } from '../../recipients/channels/channels.ts';
 import { chooseClient } from '../../recipients/channels/registry.ts';
 import { hasPersonalButtons } from '../../recipients/on-call/chat-users-table.ts';
-import { loadPeople, storedChannelsOf, withChannelNames } from '../../recipients/on-call/people.ts';
+import {
+  describeChannel,
+  loadPeople,
+  storedChannelsOf,
+  withChannelNames,
+} from '../../recipients/on-call/people.ts';
 import type { Notice } from '../self-monitoring/notices/notices.ts';
 import { ChatConnection } from './connection.ts';
 import { takeClick, type ClickDeps } from './take-click.ts';
@@ -89,7 +94,7 @@ export class ChatListener extends BackgroundJob<Deps> {
     if (this.#channels === null) return own;
     const lost = [...this.#channels].flatMap(([channel, one]) => {
       const error = typeof one === 'string' ? one : one.problem;
-      return error === null ? [] : { channel, channelName: `the channel ${channel}`, error };
+      return error === null ? [] : { channel, error };
     });
     const named = await withChannelNames(this.deps.background, lost);
     return [
@@ -97,9 +102,9 @@ export class ChatListener extends BackgroundJob<Deps> {
         const one = this.#channels?.get(subject);
         return typeof one === 'object' && one.isStarting;
       }),
-      ...named.map(({ channel, channelName, error }): Notice => {
-        const detail = `The buttons of ${channelName} do not work: ${error}`;
-        return { topic: TOPIC, subject: channel, detail, blinds: false };
+      ...named.map(({ error, ...one }): Notice => {
+        const detail = `The buttons of ${describeChannel(one)} do not work: ${error}`;
+        return { topic: TOPIC, subject: one.channel, detail, blinds: false };
       }),
     ];
   }

@@ -116,7 +116,7 @@ export class MemoryAlerts implements AlertsInMemory {
       ...routing.configAt(atMs, { alerts }),
       subjects,
     };
-    return Promise.resolve({ config, people: routing.people });
+    return Promise.resolve({ config, people: routing.people, channels: routing.channels });
   }
 
   async change(...[alerts, answer, decide]: Parameters<AlertStore['change']>): Promise<void> {

@@ -29,6 +29,7 @@ import { imagineAlert } from './imagine.ts';
 import { CompositeReader } from '../../platform/store/composites.ts';
 import { readWatchingComposites } from '../routing/composites.ts';
 import { selectCompositeIds } from '../../platform/store/composite-rules.ts';
+import { selectChannelNames } from '../../platform/store/channels.ts';
 
 export async function previewRouting(
   db: Queryable,
@@ -76,10 +77,11 @@ export async function previewRouting(
   const monitor = { teams: facts.monitor?.teams ?? [] };
   const scene = { people, rotations, failing, monitor, atMs, reach };
   const problems = new Set(callees.flatMap(({ name }) => listUnreached(name, scene)));
+  const names = await selectChannelNames(db);
   return {
     notRaised,
     ...(problems.size > 0 && { problems: [...problems] }),
-    recipients: receivers.map((one) => showReceiver(one, people, reach)),
+    recipients: receivers.map((one) => showReceiver(one, people, reach, names)),
   };
 }
 
@@ -87,6 +89,7 @@ function showReceiver(
   receiver: Receiver,
   people: readonly Person[],
   reach: Reach,
+  names: ReadonlyMap<string, string>,
 ): RoutingPreview['recipients'][number] {
   const { channel, hold: suppression } = receiver;
   const owner = people.find(
@@ -96,7 +99,9 @@ function showReceiver(
     .slice(1)
     .map((page) => page.afterMs);
   const by = owner?.channels.find(({ id }) => id === channel)?.way;
+  const channelName = reach.hasChannel(channel) ? names.get(channel) : undefined;
   return {
+    ...(channelName !== undefined && { channelName }),
     channel: owner !== undefined || reach.hasChannel(channel) ? channel : OTHER_CHANNEL,
     person: owner?.name ?? null,
     ...(by !== undefined && { by }),

@@ -63,7 +63,7 @@ export function alertsInTransaction(tx: Queryable, { skipsLocked = false } = {})
     async readRouting(alerts, atMs) {
       const keys = new Set(alerts.flatMap(({ facts }) => listSubjectKeys(facts)));
       const routing = await readRouting(tx, atMs, [...keys]);
-      return { config: routing.configAt(atMs), people: routing.people };
+      return { config: routing.configAt(atMs), people: routing.people, channels: routing.channels };
     },
     async change(alerts, answer, decide) {
       if (alerts.length === 0) return;

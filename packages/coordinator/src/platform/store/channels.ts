@@ -48,6 +48,16 @@ export async function selectChannels(db: Queryable): Promise<Channel[]> {
   return rows.map((row) => row.definition);
 }
 
+/** By id, for those that have a name. */
+export async function selectChannelNames(db: Queryable): Promise<Map<string, string>> {
+  const { rows } = await db.query<{ id: string; name: string }>(
+    `select id, definition ->> 'name' as name from ${ANY_CHANNEL} where definition ? 'name'`,
+    [],
+    { isCacheable: true },
+  );
+  return new Map(rows.map(({ id, name }) => [id, name]));
+}
+
 export interface Receiver extends Pick<Channel, 'id' | 'type'> {
   /** Equal for channels that differ only in id; null if unknown. */
   readonly receiver: string | null;

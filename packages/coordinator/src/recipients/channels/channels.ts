@@ -51,7 +51,7 @@ import { changeDestination, retireDestination } from './destination.ts';
 const HARMLESS: ReadonlySet<string> = new Set([
   ...['id', 'timezone', 'from', 'to', 'cc', 'bcc', 'by', 'chatId', 'threadId', 'roomId', 'device'],
   ...['tag', 'tags', 'labels', 'critical', 'contact', 'clientName', 'mention', 'only', 'wording'],
-  ...['channelId', 'buttons', 'client'],
+  ...['channelId', 'buttons', 'client', 'name'],
 ]);
 
 /**
@@ -247,9 +247,9 @@ export function unsealChannel(stored: StoredChannel, box: SecretBox): OpenedChan
   );
 }
 
-/** Equal for channels that differ only by id. Reveals nothing about their secrets. */
+/** Equal for channels that differ only by id and name. Reveals nothing about their secrets. */
 export function receiverOf(channel: StoredChannel, box: SecretBox): string {
-  const { id: _id, lastResort: _agents, ...receiver } = unsealChannel(channel, box);
+  const { id: _id, name: _name, lastResort: _agents, ...receiver } = unsealChannel(channel, box);
   return createHmac('sha256', box.deriveKey('receiver'))
     .update(canonicalText(receiver))
     .digest('base64url');

@@ -35,7 +35,7 @@ async function deliverTest(
   stored: StoredChannel,
   actor: Actor,
   {
-    name = channelIdOf(stored),
+    name = stored.definition.name ?? channelIdOf(stored),
     asksForReply = false,
   }: { name?: string | undefined; asksForReply?: boolean } = {},
 ) {

@@ -1,6 +1,10 @@
 /** People, with the channels that reach them now. */
 import { covers, slugOf, type Channel } from '@trustmonitor/protocol';
-import { selectSealedChannels, type StoredChannel } from '../../platform/store/channels.ts';
+import {
+  selectChannelNames,
+  selectSealedChannels,
+  type StoredChannel,
+} from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { reachOf } from '../../platform/teams/index.ts';
 import { selectPeople, type PersonRow, type PersonalRow } from './people-table.ts';
@@ -134,9 +138,22 @@ export function whyUnreachable(
   return usable.every(({ id }) => failing.includes(id)) ? ONLY_FAILING : null;
 }
 
+export const isPersonalChannel = (id: string): boolean => id.startsWith(PREFIX);
+
+/** A channel in a sentence, after `withChannelNames`: `Ada (call)`, or `the channel Ops`. */
+export const describeChannel = ({ channel, channelName }: NamedChannel): string =>
+  channelName !== undefined && isPersonalChannel(channel)
+    ? channelName
+    : `the channel ${channelName ?? channel}`;
+
+export interface NamedChannel {
+  readonly channel: string;
+  readonly channelName?: string;
+}
+
 /** The personal channel with this id, and whose it is. */
 export async function findPersonalChannel(db: Queryable, id: string) {
-  if (!id.startsWith(PREFIX)) return null;
+  if (!isPersonalChannel(id)) return null;
   for (const person of await loadPeople(db)) {
     const stored = person.channels.find((one) => one.id === id)?.stored ?? null;
     if (stored !== null) return { person, stored };
@@ -145,7 +162,7 @@ export async function findPersonalChannel(db: Queryable, id: string) {
 }
 
 /**
- * Adds to the entries about a personal channel whose it is, without its address. Call it after
+ * Adds each channel's name: for a personal one, whose it is, without its address. Call it after
  * redaction: what a reader may not see has no id left to be named by.
  */
 export async function withChannelNames<Entry extends object>(
@@ -153,14 +170,13 @@ export async function withChannelNames<Entry extends object>(
   entries: readonly Entry[],
 ): Promise<Entry[]> {
   const idOf = (entry: Entry): string => ('channel' in entry ? String(entry.channel) : '');
-  if (!entries.some((entry) => idOf(entry).startsWith(PREFIX))) return [...entries];
-  const names = new Map(
-    (await selectPeople(db)).flatMap((person) =>
-      rowsOf(person).map(
-        ({ id, definition }) => [id, `${person.name} (${wayOf(definition)})`] as const,
-      ),
-    ),
-  );
+  const ids = entries.map(idOf).filter(Boolean);
+  if (ids.length === 0) return [...entries];
+  const names = await selectChannelNames(db);
+  for (const person of ids.some(isPersonalChannel) ? await selectPeople(db) : []) {
+    for (const { id, definition } of rowsOf(person))
+      names.set(id, `${person.name} (${wayOf(definition)})`);
+  }
   return entries.map((entry) => {
     const channelName = names.get(idOf(entry));
     return channelName === undefined ? entry : { ...entry, channelName };

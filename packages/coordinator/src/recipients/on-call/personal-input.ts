@@ -70,6 +70,7 @@ function sealed({ channel, to }: PersonalChannelInput, stored: Described | null,
   }
   if (channel.lastResort !== undefined)
     throw badField('/channel/lastResort', 'is for team channels');
+  if (channel.name !== undefined) throw badField('/channel/name', 'is for team channels');
   if (channel.client !== undefined) throw badField('/channel/client', 'is for team channels');
   if (channel.only !== undefined) throw badField('/channel/only', 'is for team channels');
   const before =

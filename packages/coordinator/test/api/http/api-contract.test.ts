@@ -225,6 +225,7 @@ const STORED = [
   'sign_in_code',
   'person',
   'region_location',
+  'region_name',
   'private_region',
   'drain',
 ]

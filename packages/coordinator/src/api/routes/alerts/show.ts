@@ -30,6 +30,7 @@ import { redactHold, redactReceiver } from '../incidents/limits.ts';
 import { showHold, showReceiver } from '../incidents/show.ts';
 import { runbookOf } from '../../../messages/story-facts.ts';
 import { countOthers } from '../../../messages/group-words.ts';
+import { channelIdOf } from '../../../platform/store/channels.ts';
 
 const BY_PLACE = { key: 'place', pattern: /^\d[\da-f-]{36}$/ } as const;
 const MAX_NAMED = 10;
@@ -104,7 +105,7 @@ export async function loadAlertDetail(
 }
 
 async function loadReader(store: AlertStore, lines: readonly Line[], scene: Scene): Promise<View> {
-  const { people, reach } = scene;
+  const { people, channels: known, reach } = scene;
   const all = await store.listDeliveries(
     lines.flatMap(({ alert, members }) => [alert, ...members]),
   );
@@ -117,13 +118,15 @@ async function loadReader(store: AlertStore, lines: readonly Line[], scene: Scen
       .filter((one) => isColleague(reach, one))
       .flatMap(({ name, channels }) => channels.map(({ id, way }) => [id, `${name} (${way})`])),
   );
+  const shared = new Map(known.map((one) => [channelIdOf(one), one.definition.name]));
   return {
     ...scene,
     startsMs: await store.readStarts(
       lines.map(({ alert }) => alert),
       scene.atMs,
     ),
-    nameChannel: (id) => names.get(id) ?? (reach.hasChannel(id) ? id : 'another recipient'),
+    nameChannel: (id) =>
+      names.get(id) ?? (reach.hasChannel(id) ? (shared.get(id) ?? id) : 'another recipient'),
     nameActor: (actor) => people.find(({ token }) => token.name === actor)?.name ?? actor,
     redact: (hold) => redactHold(showHold(hold), scene),
     // An earlier alert may have had its key.

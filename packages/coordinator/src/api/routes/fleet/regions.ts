@@ -44,8 +44,8 @@ const WRITE = {
 const GUARDED_WRITE = { ...WRITE, params: Path, headers: PreconditionHeaders } as const;
 
 /** Of what can be written, so that an agent's keepalive fails no precondition. */
-const computeEtag = ({ group, private: isPrivate = false, team }: RegionResource): string =>
-  etagOfState({ group, isPrivate, team: team ?? null });
+const computeEtag = ({ name, group, private: isPrivate = false, team }: RegionResource): string =>
+  etagOfState({ group, isPrivate, team: team ?? null, ...(name !== undefined && { name }) });
 
 async function findRegion(context: ApiContext, request: FastifyRequest, id: string) {
   return (await listRegions(context, reachIn(request))).find((one) => one.id === id);
@@ -138,10 +138,11 @@ function writeRoutes(app: Router, context: ApiContext): void {
     handler: async (request, reply) => {
       const { params, body, actor } = request;
       const id = readId(body, params.region);
-      const { group, private: isPrivate = false, team = null, passphrase } = body;
+      const { name, group, private: isPrivate = false, team = null, passphrase } = body;
       const wanted = {
         private: isPrivate,
         team,
+        ...(name !== undefined && { name }),
         ...(group && { group }),
         ...(passphrase && { passphrase }),
       };
@@ -154,8 +155,8 @@ function writeRoutes(app: Router, context: ApiContext): void {
   api.patch('/v1/regions/:region', {
     ...GUARDED_WRITE,
     operationId: 'changeRegion',
-    summary: 'Make a region private or public, or give it to a team',
-    description: `${SIGNED} A change of the team alone needs no key.`,
+    summary: 'Rename a region, make it private or public, or give it to a team',
+    description: `${SIGNED} A change of the name or the team needs no key.`,
     body: RegionChangeInput,
     response: { 200: WrittenRegion },
     handler: async (request, reply) => {

@@ -30,23 +30,30 @@ import { listHiddenRegions, type Reach } from '../../../platform/teams/index.ts'
 import type { ApiContext } from '../../http/context.ts';
 import { networkGrade } from '../../../fleet/regions/grade.ts';
 import { showDrain } from './drains.ts';
+import { selectRegionNames } from '../../../fleet/regions/region-names-table.ts';
 
 export const listAgents = async (context: ApiContext): Promise<AgentResource[]> =>
   agentsOf(context, await selectFleetState(context.database));
 
-/** With each region's team, and without the regions of other teams. */
+/** With each region's name and team, and without the regions of other teams. */
 export async function listRegions(context: ApiContext, reach: Reach): Promise<RegionResource[]> {
   const { database } = context;
   const fleet = await selectFleetState(database);
   const regions = regionsOf(context, fleet, await selectRegionLocations(database));
   const teams = await selectRegionTeams(database);
+  const names = await selectRegionNames(database);
   const hidden = await listHiddenRegions(database, reach);
   return regions.flatMap((one) => {
-    const team = teams.get(one.region);
+    const [name, team] = [names.get(one.region), teams.get(one.region)];
     const sharesMachineWith = one.sharesMachineWith.filter((other) => !hidden.has(other));
     return hidden.has(one.region)
       ? []
-      : { ...one, ...(team !== undefined && { team }), sharesMachineWith };
+      : {
+          ...one,
+          ...(name !== undefined && { name }),
+          ...(team !== undefined && { team }),
+          sharesMachineWith,
+        };
   });
 }
 

@@ -2,7 +2,12 @@
 import { listSome } from '../../../platform/runtime/text.ts';
 import { selectFailingAuthorities } from '../../../history/evidence/timestamps/timestamps-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { withChannelNames } from '../../../recipients/on-call/people.ts';
+import {
+  describeChannel,
+  isPersonalChannel,
+  withChannelNames,
+  type NamedChannel,
+} from '../../../recipients/on-call/people.ts';
 import { findBackupNotices } from './backup-notices.ts';
 import { findDiscardNotices } from './discard-notices.ts';
 import { findLimitNotices } from './limit-notices.ts';
@@ -53,27 +58,19 @@ export async function findSlowNotices(
   ];
 }
 
-interface Named {
-  readonly channel: string;
-  /** For a personal channel, as in `Ada (call)`. */
-  readonly channelName?: string;
-}
-
-const nameChannel = ({ channel, channelName }: Named): string =>
-  channelName ?? `the channel ${channel}`;
-
-function stuckChannel({ waiting, ...named }: Named & { waiting: number }): Notice {
+function stuckChannel({ waiting, ...named }: NamedChannel & { waiting: number }): Notice {
   const what = waiting === 1 ? '1 message waits' : `${waiting} messages wait`;
-  const detail = `${what} for more than 5 minutes for ${nameChannel(named)}`;
+  const detail = `${what} for more than 5 minutes for ${describeChannel(named)}`;
   return { topic: 'outbox.growing', subject: named.channel, detail, blinds: false };
 }
 
-function lostMessages({ messages, error, isUnanswered, ...named }: Named & GivenUp): Notice {
+function lostMessages({ messages, error, isUnanswered, ...named }: NamedChannel & GivenUp): Notice {
   const what = messages === 1 ? '1 message' : `${messages} messages`;
-  const who = named.channelName?.replace(/ \(call\)$/, '') ?? `A number of ${nameChannel(named)}`;
+  const person = isPersonalChannel(named.channel) ? named.channelName : undefined;
+  const who = person?.replace(/ \(call\)$/, '') ?? `A number of ${describeChannel(named)}`;
   const detail = isUnanswered
     ? `${who} did not answer three calls${messages === 1 ? '' : `, ${messages} times within a day`}`
-    : `${what} to ${nameChannel(named)} given up within a day, the last as ${error}`;
+    : `${what} to ${describeChannel(named)} given up within a day, the last as ${error}`;
   return { topic: 'outbox.given_up', subject: named.channel, detail, blinds: false };
 }
 
