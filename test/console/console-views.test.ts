@@ -186,7 +186,7 @@ describe('every day in the console', async () => {
 
   test('the palette pauses a monitor', async () => {
     await visit(page, '/monitors/young');
-    await button('Pause').waitFor();
+    await button('More actions').waitFor();
     await page.keyboard.press('Control+k');
     await page.getByRole('option', { name: 'Silence Young for 1 hour' }).waitFor();
     await review(page, 'views-palette');

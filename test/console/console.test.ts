@@ -304,14 +304,17 @@ describe('the console', async () => {
 
   test('tests a clone before creating it, then pauses and deletes it', async () => {
     await page.goto(`${api.url}/monitors/${(await monitorId()) ?? ''}`);
+    await page.getByRole('button', { name: 'More actions' }).click();
     await page.getByRole('link', { name: 'Clone' }).click();
     await page.getByLabel('Name', { exact: true }).fill('Shop, the other');
     await page.getByRole('button', { name: /^Run test from/ }).click();
     await everyRegionSaysUp();
     await page.getByRole('button', { name: 'Create monitor' }).click();
     await page.waitForURL('**/monitors/shop-the-other');
+    await page.getByRole('button', { name: 'More actions' }).click();
     await page.getByRole('button', { name: 'Pause' }).click();
     await page.getByRole('button', { name: 'Resume' }).waitFor();
+    await page.getByRole('button', { name: 'More actions' }).click();
     await page.getByRole('button', { name: 'Delete' }).click();
     await confirmReview(page);
     await page.waitForURL(`${api.url}/`);

@@ -87,6 +87,7 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await press('Restore this version');
     await page.getByRole('button', { name: 'Check now' }).waitFor();
     await review(page, 'edits-restored');
+    await press('More actions');
     await press('Delete');
     await confirmReview(page);
     await press('Undo');

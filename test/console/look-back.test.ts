@@ -54,7 +54,10 @@ test('one slow region of three is named, and its hour outlasts its checks', asyn
   expect(await explanation.getByRole('link', { name: 'All checks' }).count()).toBe(0);
   await review(page, 'look-back-rollups');
   await tab('Regions');
-  await timesOf('eu').getByText(/^\d\.\d s$/).first().waitFor();
+  await timesOf('eu')
+    .getByText(/^\d\.\d s$/)
+    .first()
+    .waitFor();
   await tab('Checks');
   await page.getByText(/are no longer kept/).waitFor();
 });

@@ -15,13 +15,20 @@ test('the last of many monitors is picked and found', async ({ skip }) => {
     ...Array.from({ length: COUNT }, (_, i) => ({ ...common, name: `Site ${i}`, group: 'Sites' })),
     { ...common, id: 'last', name: 'Zebra crossing', group: 'Zoo' },
   ];
-  expect((await api.call('POST', '/v1/apply', { body: { owner: 'many', monitors } })).status).toBe(200);
+  expect((await api.call('POST', '/v1/apply', { body: { owner: 'many', monitors } })).status).toBe(
+    200,
+  );
   const { page, press } = await openConsole(skip, api.url, { token: await network.token() });
   const sizes: Promise<number>[] = [];
   page.on('response', (response) => {
     if (!response.url().includes('/v1/uptime')) return;
     // A page that is left may drop its response.
-    sizes.push(response.json().then(({ data }: { data: unknown[] }) => data.length, () => 0));
+    sizes.push(
+      response.json().then(
+        ({ data }: { data: unknown[] }) => data.length,
+        () => 0,
+      ),
+    );
   });
 
   await page.goto('/groups/Zoo');
@@ -39,7 +46,10 @@ test('the last of many monitors is picked and found', async ({ skip }) => {
   await page.getByRole('combobox', { name: 'Command' }).fill('resu zebra');
   await page.getByRole('option', { name: 'Resume Zebra crossing' }).waitFor();
   await page.getByRole('combobox', { name: 'Command' }).fill('zebra');
-  await page.getByRole('option', { name: /Zebra crossing/ }).first().click();
+  await page
+    .getByRole('option', { name: /Zebra crossing/ })
+    .first()
+    .click();
   await page.waitForURL('**/monitors/last');
   expect(Math.max(...(await Promise.all(sizes)))).toBeLessThanOrEqual(200);
 });

@@ -14,7 +14,11 @@ import { visit } from './support/visit.ts';
 const network = await testNetwork();
 const httpPort = await freePort();
 const url = `http://localhost:${httpPort}`;
-await network.start({ httpPort, publicUrl: url, rootKeyFile: join(network.keys.folder, 'root.pem') });
+await network.start({
+  httpPort,
+  publicUrl: url,
+  rootKeyFile: join(network.keys.folder, 'root.pem'),
+});
 const { api } = network;
 const token = await network.token();
 
@@ -23,12 +27,15 @@ async function send(method: string, path: string, body?: unknown): Promise<void>
   expect(status, text).toBeLessThan(300);
 }
 
-test('a new role, a deleted monitor and a removed region show without a reload', async ({ skip }) => {
+test('a new role, a deleted monitor and a removed region show without a reload', async ({
+  skip,
+}) => {
   await network.watch('shop');
   await send('POST', '/v1/regions', { id: 'typo' });
   const ben = await joined(api, 'ben@example.com', { role: 'viewer' });
-  const { page, button } = await openConsole(skip, url, ben);
-  const becomes = (role: string) => send('PUT', '/v1/users/ben@example.com/roles', { roles: [{ role }] });
+  const { page, button } = await openConsole(skip, url, { cookie: ben.cookie });
+  const becomes = (role: string) =>
+    send('PUT', '/v1/users/ben@example.com/roles', { roles: [{ role }] });
   const edit = page.getByRole('link', { name: 'Edit', exact: true });
   await page.goto('/monitors/shop');
   let loads = 0;
@@ -42,8 +49,13 @@ test('a new role, a deleted monitor and a removed region show without a reload',
   await becomes('admin');
   await edit.waitFor();
 
+  await button('More actions').click();
+  await review(page, 'monitor-actions');
   await send('DELETE', '/v1/monitors/shop');
-  await page.getByRole('heading', { name: /deleted/i }).first().waitFor();
+  await page
+    .getByRole('heading', { name: /deleted/i })
+    .first()
+    .waitFor();
   expect(await edit.count()).toBe(0);
 
   await page.getByRole('link', { name: 'Regions', exact: true }).click();

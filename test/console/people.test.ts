@@ -184,6 +184,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
 
   test('who changed this monitor, and undo it', async () => {
     await visit(ben, '/monitors/checkout');
+    await press(ben, 'More actions');
     await press(ben, 'Pause');
     await ben.getByRole('button', { name: 'Resume' }).waitFor();
     await ada.goto('/');

@@ -1,5 +1,4 @@
 /** The head of the monitor page: its state, what holds back its alerts, and its actions. */
-import { route } from '@trustmonitor/client';
 import {
   checkKindOf,
   decodeCheck,
@@ -10,8 +9,7 @@ import {
   type MonitorResource,
   type SilenceResource,
 } from '@trustmonitor/protocol';
-import { deleteAll, endSilence } from '../api/actions.ts';
-import { write } from '../api/client.ts';
+import { endSilence } from '../api/actions.ts';
 import { silenceOf, useOpenSilences } from '../api/overview.ts';
 import { useRegions } from '../api/regions.ts';
 import { reloadAll } from '../api/resource.ts';
@@ -19,7 +17,7 @@ import { SecondOpinion } from '../incidents/second-opinion.tsx';
 import { QuietButton } from '../maintenance/quiet-button.tsx';
 import { stateOf } from '../model/monitor-filter-and-sort.ts';
 import { duration } from '../model/words.ts';
-import { Link, navigate } from '../navigation.tsx';
+import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { AlertTags } from '../parts/alert-tags.tsx';
 import { PageHead } from '../parts/basics.tsx';
@@ -30,6 +28,7 @@ import { Ago, In, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { TuneIfNoisy } from '../what-if/tune-button.tsx';
+import { MonitorActions } from './actions.tsx';
 import { CheckNowButton, CheckNowOutcome, useCheckNow } from './check-now.tsx';
 import { expectation } from './heartbeat.tsx';
 
@@ -78,7 +77,7 @@ export function MonitorHead({ monitor }: HeadProps) {
           <QuietButton kind="silence" {...quiet} />
           <QuietButton kind="maintenance" {...quiet} />
           <TuneIfNoisy monitor={monitor} />
-          {mayWrite && <Actions monitor={monitor} />}
+          {mayWrite && <MonitorActions monitor={monitor} />}
         </>
       }
     />
@@ -144,39 +143,6 @@ function Situation({ monitor, silence }: SituationProps) {
         </p>
       )}
       {monitor.secondOpinion && <SecondOpinion opinion={monitor.secondOpinion} />}
-    </>
-  );
-}
-
-function Actions({ monitor }: HeadProps) {
-  const at = route('/v1/monitors/{id}', { id: monitor.id });
-  return (
-    <>
-      <Link to={paths.edit(monitor.id)} className="button">
-        Edit
-      </Link>
-      <Link to={paths.clone(monitor.id)} className="button">
-        Clone
-      </Link>
-      <ActionButton
-        work={() =>
-          write('PATCH', at, { enabled: !monitor.enabled }, { 'if-match': '*' }).then(reloadAll)
-        }
-      >
-        {monitor.enabled ? 'Pause' : 'Resume'}
-      </ActionButton>
-      <ActionButton
-        className="quiet"
-        work={async () => {
-          await deleteAll(
-            { monitors: [monitor.id], words: monitor.name },
-            monitor.owner !== null,
-            () => navigate(paths.overview),
-          );
-        }}
-      >
-        Delete
-      </ActionButton>
     </>
   );
 }
