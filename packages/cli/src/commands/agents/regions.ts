@@ -1,6 +1,6 @@
 /** `trustmonitor regions` and its subcommands */
 import { route } from '@trustmonitor/client';
-import { RegionResource } from '@trustmonitor/protocol';
+import { idWithName, RegionResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
@@ -61,7 +61,7 @@ function votesCell({ empty, quarantine, drain }: RegionResource): Cell {
 const COLUMNS: Column<RegionResource>[] = [
   {
     title: 'REGION',
-    cell: ({ region, name }) => (name === undefined ? region : `${region} (${name})`),
+    cell: idWithName,
   },
   { title: 'VOTING GROUP', cell: ({ group }) => group },
   {

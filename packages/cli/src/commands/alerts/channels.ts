@@ -1,6 +1,6 @@
 /** `trustmonitor channels`, with `test`, `approve` and `deliveries` */
 import { route } from '@trustmonitor/client';
-import {
+import { idWithName,
   Channel,
   ChannelSample,
   DeliveryResource,
@@ -35,8 +35,7 @@ otherwise. One with \`only\` gets just the outages of those monitors, besides al
 routing. \`channels test ID\` sends a test message.`,
   none: null,
   columns: [
-    { title: 'CHANNEL', cell: ({ id }) => id },
-    { title: 'NAME', cell: ({ name }) => name ?? '-' },
+    { title: 'CHANNEL', cell: idWithName },
     { title: 'TYPE', cell: ({ type, only }) => (only ? `${type}, limited` : type) },
   ],
   async warn({ id, only }, { api, terminal }) {

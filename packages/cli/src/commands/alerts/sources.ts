@@ -1,6 +1,6 @@
 /** `trustmonitor sources`, with `test` and `rotate` */
 import { route } from '@trustmonitor/client';
-import {
+import { idWithName,
   SOURCE_KIND,
   SOURCE_TYPES,
   SOURCE_URGENCIES,
@@ -158,8 +158,7 @@ const describeProblem = ({ lastProblem }: SourceResource): string =>
   lastProblem === null ? '' : `${instant(lastProblem.at)}: ${lastProblem.detail}`;
 
 const COLUMNS: Column<SourceResource>[] = [
-  { title: 'SOURCE', cell: ({ id }) => id },
-  { title: 'NAME', cell: ({ name }) => name ?? '-' },
+  { title: 'SOURCE', cell: idWithName },
   { title: 'TYPE', cell: ({ type }) => type },
   { title: 'OPEN', cell: ({ openAlerts }) => String(openAlerts) },
   { title: 'LAST ALERT', cell: describeLast },
