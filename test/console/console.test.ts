@@ -304,18 +304,15 @@ describe('the console', async () => {
 
   test('tests a clone before creating it, then pauses and deletes it', async () => {
     await page.goto(`${api.url}/monitors/${(await monitorId()) ?? ''}`);
-    await page.getByRole('button', { name: 'More actions' }).click();
-    await page.getByRole('link', { name: 'Clone' }).click();
+    const press = (name: string | RegExp) => page.getByRole('button', { name }).click();
+    await press('More actions').then(() => page.getByRole('link', { name: 'Clone' }).click());
     await page.getByLabel('Name', { exact: true }).fill('Shop, the other');
-    await page.getByRole('button', { name: /^Run test from/ }).click();
-    await everyRegionSaysUp();
-    await page.getByRole('button', { name: 'Create monitor' }).click();
+    await press(/^Run test from/).then(everyRegionSaysUp);
+    await press('Create monitor');
     await page.waitForURL('**/monitors/shop-the-other');
-    await page.getByRole('button', { name: 'More actions' }).click();
-    await page.getByRole('button', { name: 'Pause' }).click();
+    for (const name of ['More actions', 'Pause']) await press(name);
     await page.getByRole('button', { name: 'Resume' }).waitFor();
-    await page.getByRole('button', { name: 'More actions' }).click();
-    await page.getByRole('button', { name: 'Delete' }).click();
+    await press('Delete');
     await confirmReview(page);
     await page.waitForURL(`${api.url}/`);
   });

@@ -1,6 +1,6 @@
 /** A routing rule in words: which alerts it takes, and who gets them when. */
 import { escalationIdOf, type OnCallWindow } from '@trustmonitor/protocol';
-import { useMonitorNames } from '../api/overview.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 import { asFields, asList, fieldText, valueAt, type Fields } from '../model/fields.ts';
 import { describeHours } from '../parts/weekly-hours.tsx';
 import type { Choices } from '../parts/written-fields.tsx';
@@ -32,7 +32,7 @@ function describeMatch({ rule, at }: Props, nameOf: (monitor: string) => string)
 
 export function RuleSummary(props: Props) {
   const { rule, at, recipients } = props;
-  const nameOf = useMonitorNames();
+  const nameOf = useNamesOf(asList(valueAt(rule, '/match/monitors')).map(fieldText));
   const text = (pointer: string) => fieldText(valueAt(rule, pointer));
   const zone = text('/timezone') || (props.zone ?? '');
   const name = (ids: unknown) =>

@@ -43,6 +43,12 @@ export function useNamedMonitors(ids: readonly string[]): readonly MonitorUptime
   return useSelected(monitors.length === 0 ? null : { monitors }, MAX_NAMED)?.data ?? NONE;
 }
 
+/** Looks up the names of these. A pattern, and the id of a deleted monitor, stay as they are. */
+export function useNamesOf(ids: readonly string[]): (id: string) => string {
+  const named = useNamedMonitors(ids.filter((id) => !id.includes('*')));
+  return (id) => named.find(({ monitor }) => monitor === id)?.name ?? id;
+}
+
 /** Each monitor once. */
 export const joinMonitors = (...lists: (readonly MonitorUptime[])[]): MonitorUptime[] => [
   ...new Map(lists.flat().map((one) => [one.monitor, one])).values(),

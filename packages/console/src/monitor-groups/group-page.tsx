@@ -9,7 +9,7 @@ import {
 import { useState } from 'react';
 import { setPaused } from '../api/actions.ts';
 import { listOwners, useClients } from '../parts/use-clients.ts';
-import { useNamedMonitors } from '../api/monitor-lookup.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 import { LIST_REFRESH, useOpenSilences } from '../api/overview.ts';
 import { reloadAll, useAll, useResource } from '../api/resource.ts';
 import { ClientCards } from '../clients/client-cards.tsx';
@@ -160,9 +160,8 @@ function QuietTimes({ members }: Members) {
     ...windows.map(({ selector }) => selector),
     ...silences.map(({ match }) => match),
   ];
-  const named = useNamedMonitors(selectors.flatMap(({ monitors = [] }) => monitors));
+  const nameOf = useNamesOf(selectors.flatMap(({ monitors = [] }) => monitors));
   if (windows.length + silences.length === 0) return null;
-  const nameOf = (id: string): string => named.find(({ monitor }) => monitor === id)?.name ?? id;
   return (
     <>
       {windows.length > 0 && (

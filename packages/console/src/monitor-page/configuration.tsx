@@ -8,7 +8,7 @@ import {
   type Dependency,
   type MonitorResource,
 } from '@trustmonitor/protocol';
-import { useMonitorNames } from '../api/overview.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 import { namesOf } from '../model/selector.ts';
 import { plural, duration } from '../model/words.ts';
 import { Facts } from '../parts/basics.tsx';
@@ -72,7 +72,9 @@ export function Configuration({ monitor, hasRegions }: ConfigurationProps) {
 }
 
 function Dependencies({ all }: { readonly all: readonly Dependency[] }) {
-  const nameOf = useMonitorNames();
+  const nameOf = useNamesOf(
+    all.flatMap((one) => (typeof one === 'string' ? one : (one.monitors ?? []))),
+  );
   return all
     .map((one) => (typeof one === 'string' ? nameOf(one) : namesOf(one, nameOf)))
     .join('; ');

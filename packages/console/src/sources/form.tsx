@@ -74,15 +74,14 @@ function toQuestion({ id, type, group, labels = {} }: Source) {
   return { source: { id, type, group, labels: pickBy(labels, Boolean) } };
 }
 
-export function SourceForm({ source, onDone }: FormProps) {
+function useSource({ source, onDone }: FormProps) {
   const initial = toValues(source);
   const form = useUnsaved(`source ${source?.id ?? ''}`, initial, {
     version: source && JSON.stringify(initial),
   });
-  const { field, values } = form;
+  const { values } = form;
   const others = useAll('/v1/sources', 500).data ?? [];
   const body = toSource(values, source, others);
-  const { urgency = 'by-severity' } = completeSource(body, source);
   const close = (id?: string): void => {
     form.reset();
     onDone(id);
@@ -98,6 +97,14 @@ export function SourceForm({ source, onDone }: FormProps) {
     );
     close(body.id);
   };
+  return { form, body, close, submit };
+}
+
+export function SourceForm(props: FormProps) {
+  const { source } = props;
+  const { form, body, close, submit } = useSource(props);
+  const { field, values } = form;
+  const { urgency = 'by-severity' } = completeSource(body, source);
   return (
     <ActionForm className="opened" work={submit}>
       {form.notice}

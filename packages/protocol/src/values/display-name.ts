@@ -15,4 +15,5 @@ export function nameBeside(id: string, typed: string): { name?: string } {
 }
 
 /** `tokyo (東京)`, for a table whose ids people type into commands. */
-export const idWithName = ({ id, name }: Named): string => (name === undefined ? id : `${id} (${name})`);
+export const idWithName = ({ id, name }: Named): string =>
+  name === undefined ? id : `${id} (${name})`;

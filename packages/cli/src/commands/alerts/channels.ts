@@ -1,6 +1,7 @@
 /** `trustmonitor channels`, with `test`, `approve` and `deliveries` */
 import { route } from '@trustmonitor/client';
-import { idWithName,
+import {
+  idWithName,
   Channel,
   ChannelSample,
   DeliveryResource,

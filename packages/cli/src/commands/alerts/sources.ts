@@ -1,6 +1,7 @@
 /** `trustmonitor sources`, with `test` and `rotate` */
 import { route } from '@trustmonitor/client';
-import { idWithName,
+import {
+  idWithName,
   SOURCE_KIND,
   SOURCE_TYPES,
   SOURCE_URGENCIES,
