@@ -42,10 +42,10 @@ test('one slow region of three is named, and its hour outlasts its checks', asyn
   await explanation.getByText(/in 10 of 30 checks/).waitFor();
   await review(page, 'look-back-region');
   await tab('Regions');
-  await timesOf('eu').getByText('3.0 s').first().waitFor();
+  await timesOf('eu').getByText('3 s').first().waitFor();
   expect(await timesOf('us').innerText()).not.toMatch(/\d s/);
   await page.goto(`${NIGHT}&tab=checks&result=slow`);
-  await expect.poll(() => page.getByText('3.0 s').count()).toBeGreaterThanOrEqual(10);
+  await expect.poll(() => page.getByText('wait 3 s').count()).toBe(10);
 
   await sql.rows('delete from round_block where hour <= $1', [new Date(NIGHT_MS)]);
   await page.goto(NIGHT);
@@ -55,7 +55,7 @@ test('one slow region of three is named, and its hour outlasts its checks', asyn
   await review(page, 'look-back-rollups');
   await tab('Regions');
   await timesOf('eu')
-    .getByText(/^\d\.\d s$/)
+    .getByText(/^[23](\.\d+)? s$/)
     .first()
     .waitFor();
   await tab('Checks');

@@ -17,13 +17,15 @@ export async function nameRegion(
   name: string | null,
   actor: Actor,
 ): Promise<void> {
-  const { rowCount } = await (name === null
+  const before = (await selectRegionNames(tx)).get(region) ?? null;
+  if (name === before) return;
+  await (name === null
     ? tx.query('delete from region_name where region = $1', [region])
     : tx.query(
         `insert into region_name (region, name) values ($1, $2)
-         on conflict (region) do update set name = $2 where region_name.name <> $2`,
+         on conflict (region) do update set name = $2`,
         [region, name],
       ));
-  if (rowCount === 1)
-    await insertAudit(tx, { actor, action: 'region.changed', subject: region, detail: { name } });
+  const detail = { before: { name: before }, after: { name } };
+  await insertAudit(tx, { actor, action: 'region.changed', subject: region, detail });
 }
