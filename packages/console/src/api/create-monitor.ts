@@ -19,7 +19,7 @@ export async function createMonitor(
   const path = `/v1/monitors${query}` as Address<'/v1/monitors'>;
   const post = (body: Fields) => write('POST', path, new Unchecked(body));
   if ('id' in written || name === '') return post(written);
-  const taken = await listSimilarIds(name);
+  const taken = await listSimilarIds(name).catch((): string[] => []);
   for (let attempt = 1; ; attempt += 1) {
     const free = freeIdOf(name, taken);
     const id = free === slugOf(name) ? null : free;
@@ -32,7 +32,7 @@ export async function createMonitor(
   }
 }
 
-/** Those that `freeIdOf` would try. */
+/** Those that `freeIdOf` would try. They only spare refusals, so a failure here need not stop a creation. */
 async function listSimilarIds(name: string): Promise<string[]> {
   const id = newIdOf(name);
   const selector = JSON.stringify({ monitors: [id, `${id.slice(0, MAX_STEM)}-*`] });
