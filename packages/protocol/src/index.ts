@@ -316,13 +316,7 @@ export { HeadersInput, TextInput, TlsInput } from './check-definitions/input.ts'
 export { exposedSecrets, shownValues } from './monitors/exposed-secrets.ts';
 export { badField, DurationInput, requireTimezone } from './parsing/bad-field.ts';
 export { describeDependents, describeHold } from './api/hold-words.ts';
-export {
-  describeLoopback,
-  describeUnvouched,
-  isLoopbackUrl,
-  PUBLIC_URL_ADVICE,
-  VOUCH_ADVICE,
-} from './api/advice.ts';
+export * from './api/advice.ts';
 export { ago, formatCoarsely, megabytes, plural } from './values/amounts.ts';
 export { replaceTimes, replaceTimesOfCause } from './values/times-in-text.ts';
 export { isSupportedNats, isVersionAtLeast } from './values/versions.ts';
