@@ -1927,6 +1927,7 @@ CREATE TABLE monitor (
   salt uuid NOT NULL DEFAULT gen_random_uuid(),
   teams text[],
   client text,
+  former_owner text,
   CONSTRAINT monitor_pkey PRIMARY KEY (id),
   CONSTRAINT monitor_revision_check CHECK (revision > 0)
 );

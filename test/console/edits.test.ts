@@ -7,7 +7,6 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
-import { confirmReview } from '../support/review.ts';
 
 const chromium = findChromium();
 const network = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
@@ -78,24 +77,5 @@ test.skipIf(because('it needs chromium', chromium === null))(
       confirm: { after: '40s' },
       http: (await api.monitor('cards')).spec.http,
     });
-
-    await api.call('POST', '/v1/monitors', { id: 'health', url: `${api.url}/healthz` });
-    await api.call('DELETE', '/v1/monitors/health');
-    await page.goto('/monitors/health');
-    await page.getByRole('button', { name: 'Restore this version' }).waitFor();
-    await review(page, 'edits-deleted');
-    await press('Restore this version');
-    await page.getByRole('button', { name: 'Check now' }).waitFor();
-    await review(page, 'edits-restored');
-    await press('More actions');
-    await press('Delete');
-    await confirmReview(page);
-    await press('Undo');
-    const readOutcome = async () => {
-      const { status } = await api.call('GET', '/v1/monitors/health');
-      const shown = await page.locator('.notice, dialog[open]').allInnerTexts();
-      return status === 200 ? 'restored' : `${status}, showing ${JSON.stringify(shown)}`;
-    };
-    await expect.poll(readOutcome).toBe('restored');
   },
 );

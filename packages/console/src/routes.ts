@@ -89,6 +89,7 @@ function decoded(part: string): string {
 
 export const paths = {
   overview: '/',
+  deletedMonitors: '/?is=deleted',
   monitor: (id: string) => `/monitors/${encodeURIComponent(id)}`,
   edit: (id: string) => `/monitors/${encodeURIComponent(id)}/edit`,
   clone: (id: string) => `/monitors/new?from=${encodeURIComponent(id)}`,

@@ -154,7 +154,7 @@ test('list, pause and resume take selectors and a state', async () => {
   await json('monitors', 'pause', 'Bakery website');
   expect(await run('monitors', 'pause', '--group', 'food')).toEqual({
     code: EXIT.ok,
-    stdout: 'bakery is paused.\ntill is paused.\n',
+    stdout: 'bakery is already paused.\ntill is paused.\n',
     stderr: 'Paused 1 monitor; 1 already paused.\n',
   });
   expect(await list('--state', 'paused')).toEqual(['bakery', 'till']);

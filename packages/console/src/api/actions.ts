@@ -2,30 +2,36 @@
 import { route } from '@trustmonitor/client';
 import type {
   AlertResource,
-  BulkInput,
+  BulkResult,
   IncidentResource,
   Selector,
   SilenceResource,
 } from '@trustmonitor/protocol';
 import { nameGroup } from '../model/incident-group.ts';
 import { selectorBatches } from '../model/selector.ts';
+import {
+  nameSome,
+  reportChange,
+  reportRestore,
+  type Outcome,
+  type Monitors,
+  type Wording,
+} from '../model/outcomes.ts';
+import { asError } from '../model/errors.ts';
 import { clockOf, plural } from '../model/words.ts';
-import { get, remove, send, write, CONFIRMED } from './client.ts';
-import { reloadAll } from './resource.ts';
-import { showToast } from '../model/toast.ts';
+import { CONFIRMED, remove, write } from './client.ts';
+import { clearCache, reloadAll } from './resource.ts';
+import { showReport, showToast } from '../model/toast.ts';
 
-/** The target of an action, and its label. */
-export interface Subject {
-  readonly monitors: readonly string[];
+export interface Subject extends Monitors {
   /** Narrows a silence. */
   readonly only?: Omit<Selector, 'monitors'>;
-  /** `Shop front`, `3 monitors`. */
-  readonly words: string;
 }
 
 export const subjectOf = (monitors: readonly { monitor: string; name: string }[]): Subject => ({
   monitors: monitors.map(({ monitor }) => monitor),
-  words: monitors.length === 1 ? (monitors[0]?.name ?? '') : plural(monitors.length, 'monitor'),
+  names: new Map(monitors.map(({ monitor, name }) => [monitor, name])),
+  words: nameSome(monitors.map(({ name }) => name)),
 });
 
 /** With its whole group. */
@@ -45,22 +51,35 @@ export async function unacknowledge({ id }: Pick<AlertResource, 'id'>): Promise<
   showToast('No longer acknowledged. Notifications start again.');
 }
 
-export async function silence(
-  { monitors, only, words }: Subject,
-  until: Date,
-  onChange: () => void,
-): Promise<void> {
+export async function silence(subject: Subject, until: Date, onChange: () => void): Promise<void> {
+  const { monitors, only, names } = subject;
   const made: SilenceResource[] = [];
+  const silenced: BulkResult['monitors'] = [];
+  const failed: Outcome[] = [];
   for (const part of selectorBatches(monitors)) {
     const body = {
       match: { ...only, monitors: part },
       until: until.toISOString(),
       reason: 'Silenced in the console',
     };
-    made.push(await write('POST', '/v1/silences', body));
+    try {
+      made.push(await write('POST', '/v1/silences', body));
+      silenced.push(...part.map((id) => ({ id, change: 'silence' as const })));
+    } catch (error) {
+      // The earlier silences exist by now, and must not go unreported.
+      if (made.length === 0) throw error;
+      const words = `Not silenced: ${asError(error).message}`;
+      failed.push(...part.map((id) => ({ name: names?.get(id) ?? id, words, needsReading: true })));
+    }
   }
   onChange();
-  showToast(`Silenced ${words} until ${clockOf(until)}.`, async () => {
+  const words = failed.length === 0 ? subject.words : plural(silenced.length, 'monitor');
+  const wording = {
+    done: (some: string) => `Silenced ${some} until ${clockOf(until)}.`,
+    changed: 'Silenced',
+    unchanged: 'Not silenced',
+  };
+  showReport(reportChange({ ...subject, words }, silenced, wording, failed), async () => {
     for (const { id } of made) await remove(route('/v1/silences/{id}', { id }), CONFIRMED);
     onChange();
   });
@@ -75,45 +94,56 @@ export async function endSilence(
   showToast('Silence ended.');
 }
 
-/** All or none. Returns the monitors that changed. */
-async function changeAll(ids: readonly string[], action: BulkInput['action']): Promise<string[]> {
-  if (ids.length === 0) return [];
-  const { monitors } = await write('POST', '/v1/bulk', { ids: [...ids], action });
-  return monitors.flatMap((one) => (one.change === 'unchanged' ? [] : [one.id]));
-}
+const SWITCHES = {
+  pause: { changed: 'Paused', unchanged: 'Already paused', opposite: 'resume' },
+  resume: { changed: 'Resumed', unchanged: 'Already running', opposite: 'pause' },
+} as const;
 
-const OPPOSITE = { pause: 'resume', resume: 'pause' } as const;
-
+/** All or none. */
 export async function setPaused(
-  { monitors, words }: Subject,
+  subject: Subject,
   action: 'pause' | 'resume',
   onChange: () => void,
+  { isUndo = false } = {},
 ): Promise<void> {
-  const changed = await changeAll(monitors, action);
+  const { monitors } = await write('POST', '/v1/bulk', { ids: [...subject.monitors], action });
   onChange();
-  showToast(`${action === 'pause' ? 'Paused' : 'Resumed'} ${words}.`, async () => {
-    // Undo only the monitors that changed.
-    await changeAll(changed, OPPOSITE[action]);
-    onChange();
-  });
+  const { opposite, ...wording } = SWITCHES[action];
+  const done = (words: string): string => `${wording.changed} ${words}.`;
+  const changed = monitors.flatMap(({ id, change }) =>
+    change === 'unchanged' ? [] : { monitor: id, name: subject.names?.get(id) ?? id },
+  );
+  const undo = () => setPaused(subjectOf(changed), opposite, onChange, { isUndo: true });
+  showReport(
+    reportChange(subject, monitors, { ...wording, done }),
+    isUndo || changed.length === 0 ? null : undo,
+  );
 }
 
-/** `includeOwned`: the user has seen that a file manages some of them. */
+const DELETION: Wording = {
+  done: (words) => `Deleted ${words}. History and incidents are kept.`,
+  changed: 'Deleted',
+  unchanged: 'Not deleted',
+};
+
+/** All or none. `includeOwned`: the user has seen that a file manages some of them. */
 export async function deleteAll(
-  { monitors, words }: Subject,
+  subject: Subject,
   includeOwned: boolean,
   onChange: () => void,
 ): Promise<void> {
-  await write('POST', '/v1/bulk', { ids: [...monitors], action: 'delete', includeOwned });
+  const ids = [...subject.monitors];
+  const { monitors } = await write('POST', '/v1/bulk', { ids, action: 'delete', includeOwned });
+  // Or Back would show a deleted monitor as it was, until its page has loaded.
+  clearCache();
   onChange();
-  showToast(`Deleted ${words}. History and incidents are kept.`, async () => {
-    for (const id of monitors) await restoreMonitor(id);
-    reloadAll();
-  });
+  reloadAll();
+  showReport(reportChange(subject, monitors, DELETION), () => restoreAll(ids));
 }
 
-/** The newest change is the deletion, and the one before it holds the last version. */
-async function restoreMonitor(id: string): Promise<void> {
-  const { data } = await get(route('/v1/monitors/{id}/changes', { id, limit: 2 }));
-  await send('PUT', route('/v1/monitors/{id}', { id }), { body: data[1]?.spec });
+export async function restoreAll(ids: readonly string[]): Promise<void> {
+  const result = await write('POST', '/v1/deleted-monitors/restore', { ids: [...ids] });
+  clearCache();
+  reloadAll();
+  showReport(reportRestore(result));
 }

@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
 import { useRoutedRecipients } from '../recipients/recipients.ts';
-import { send } from '../api/client.ts';
+import { getUpTo, send } from '../api/client.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState } from '../parts/basics.tsx';
 import { More, useList } from '../parts/more.tsx';
@@ -44,7 +44,8 @@ export function Changes({
   pageSize = 5,
   onRestored,
 }: ChangesProps) {
-  const list = useList(`${path}/changes` as Address<'/v1/monitors/{id}/changes'>, pageSize, {});
+  const changes = `${path}/changes` as Address<'/v1/monitors/{id}/changes'>;
+  const list = useList(changes, pageSize, {});
   const { data, reload } = list;
   useEffect(reload, [reload, version]);
   const put = async (body: unknown): Promise<void> => {
@@ -56,7 +57,10 @@ export function Changes({
   const restore = async ({ spec }: ChangeResource): Promise<void> => {
     await put(spec);
     const until = owner === null ? '' : ` until "${owner}" is applied again`;
-    showToast(`Version restored${until}`, present && (() => put(present)));
+    // The version that was replaced may have had a secret that this one lacks.
+    const [, replaced] = (await getUpTo(changes, 2)).rows;
+    const undone = replaced?.obstacle === undefined ? (replaced?.spec ?? null) : null;
+    showToast(`Version restored${until}`, undone && (() => put(undone)));
   };
   const isRestorable = ({ spec }: ChangeResource): boolean =>
     mayRestore && spec !== null && JSON.stringify(spec) !== JSON.stringify(present);
@@ -77,7 +81,10 @@ export function Changes({
               </span>
             </p>
             {i === 0 && <span className="tag">Current</span>}
-            {isRestorable(change) && (
+            {isRestorable(change) && change.obstacle !== undefined && (
+              <span className="muted">Cannot be restored: {change.obstacle}</span>
+            )}
+            {isRestorable(change) && change.obstacle === undefined && (
               <ActionButton
                 work={() => restore(change)}
                 confirm={confirm && (() => confirm(change.spec))}

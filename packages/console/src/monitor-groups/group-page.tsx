@@ -7,7 +7,7 @@ import {
   type Selector,
 } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { setPaused } from '../api/actions.ts';
+import { setPaused, subjectOf } from '../api/actions.ts';
 import { listOwners, useClients } from '../parts/use-clients.ts';
 import { useNamesOf } from '../api/monitor-lookup.ts';
 import { LIST_REFRESH, useOpenSilences } from '../api/overview.ts';
@@ -128,7 +128,7 @@ interface Members {
 function Actions({ group, members }: Members & { readonly group: string }) {
   const mayWrite = useMay('monitors:write');
   const quiet = { selector: { groups: [group] }, name: group };
-  const subject = { monitors: members.map(({ monitor }) => monitor), words: group };
+  const subject = { ...subjectOf(members), words: group };
   const paused = members.filter(({ state }) => state === 'paused').length;
   return (
     <>

@@ -1,9 +1,16 @@
-/** The page of a monitor that does not exist. One that was deleted can be restored from its changes. */
+/** The page of a monitor that does not exist. One that was deleted says what it checked, and can be restored. */
 import { route } from '@trustmonitor/client';
-import { hasStatus } from '../api/client.ts';
-import { useResource, type Resource } from '../api/resource.ts';
+import { cleanText, type DeletedMonitorDetail } from '@trustmonitor/protocol';
+import { restoreAll } from '../api/actions.ts';
+import { getOptional, hasStatus } from '../api/client.ts';
+import { reloadAll, useRead, type Resource } from '../api/resource.ts';
 import { ChangeList } from '../changes/history.tsx';
-import { PageHead, PageState, Section } from '../parts/basics.tsx';
+import { fieldWords, valueWords } from '../model/field-words.ts';
+import { Link } from '../navigation.tsx';
+import { ActionButton } from '../parts/act.tsx';
+import { Facts, LoadState, PageHead, PageState, Section } from '../parts/basics.tsx';
+import { Ago, Moment } from '../parts/time.tsx';
+import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 
 export function MissingMonitor({
@@ -13,23 +20,77 @@ export function MissingMonitor({
   readonly id: string;
   readonly of: Resource<unknown>;
 }) {
-  const isAbsent = of.error !== null && hasStatus(of.error, 404);
-  const changes = useResource(
-    isAbsent ? route('/v1/monitors/{id}/changes', { id, limit: 1 }) : null,
-  );
-  const mayWrite = useMay('monitors:write');
-  if (changes.data?.data[0]?.action !== 'delete') return <PageState of={of} />;
+  const path = route('/v1/deleted-monitors/{id}', { id });
+  const read = useRead(hasStatus(of.error, 404) ? path : null, async (signal) => ({
+    monitor: await getOptional(path, signal),
+  }));
+  if (!hasStatus(of.error, 404) || read.data?.monitor === null)
+    return <PageState of={{ ...of, data: null }} />;
+  return read.data === null ? <LoadState of={read} /> : <Deleted monitor={read.data.monitor} />;
+}
+
+function Deleted({ monitor }: { readonly monitor: DeletedMonitorDetail }) {
+  const { id, name, target, deletedAt, restorableUntil, obstacle, notes, spec } = monitor;
+  const mayWrite = useMay('monitors:write', { ...monitor, labels: {} });
+  const { id: _id, name: _name, ...settings } = spec;
   return (
     <>
       <PageHead
-        title={`${id} is deleted`}
-        lead={<p>Its history and incidents are kept. Restore a version to check it again.</p>}
+        isWide
+        over={
+          <>
+            <Link to={paths.overview}>Monitors</Link> /{' '}
+            <Link to={paths.deletedMonitors}>Deleted</Link>
+          </>
+        }
+        title={
+          <>
+            <bdi>{name}</bdi> is deleted
+          </>
+        }
+        lead={
+          <>
+            <p>
+              <bdi>{cleanText(target)}</bdi> · deleted <Ago at={deletedAt} />. Its history and
+              incidents are kept.
+            </p>
+            {obstacle === null ? (
+              <p>
+                It can be restored, with its secrets, until <Moment at={restorableUntil} />.
+              </p>
+            ) : (
+              <p className="warn">It cannot be restored. {obstacle}</p>
+            )}
+            {notes.map((note) => (
+              <p key={note} className="warn">
+                {note}
+              </p>
+            ))}
+          </>
+        }
+        actions={
+          mayWrite &&
+          obstacle === null && (
+            <ActionButton className="primary" work={() => restoreAll([id])}>
+              Restore monitor
+            </ActionButton>
+          )
+        }
       />
+      <Section title="Settings">
+        <Facts
+          facts={Object.entries(settings).map(([field, value]) => ({
+            name: fieldWords(field),
+            value: valueWords(value),
+          }))}
+        />
+      </Section>
       <Section title="Changes">
+        {/* A version without secrets can still be added again. */}
         <ChangeList
           path={route('/v1/monitors/{id}', { id })}
-          mayRestore={mayWrite}
-          onRestored={of.reload}
+          mayRestore={mayWrite && obstacle !== null}
+          onRestored={reloadAll}
         />
       </Section>
     </>

@@ -1,7 +1,14 @@
 /** The ways in which an outage would not reach a person, each with its remedy. */
 import { route } from '@trustmonitor/client';
-import { IMPORT_OWNER, SILENT_LABEL, type GapResource } from '@trustmonitor/protocol';
+import {
+  IMPORT_OWNER,
+  SILENT_LABEL,
+  type BulkInput,
+  type GapResource,
+} from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
+import { EDIT, nameSome, reportChange } from '../model/outcomes.ts';
+import { showReport } from '../model/toast.ts';
 import { reloadAll, useResource, type Resource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
@@ -116,20 +123,18 @@ function Remedies({
       ? undefined
       : `The next apply of ${files.join(', ')} undoes this, unless you edit the file too. Go on?`;
   const them = ids.length === 1 ? 'it' : 'them';
-  const add = async (recipient: string): Promise<void> => {
-    await write('POST', '/v1/bulk', {
-      ids,
-      action: 'add-recipient',
-      recipient,
-      withEscalation: fix?.withEscalation === true,
-      includeOwned: true,
-    });
+  const change = async (edit: BulkInput): Promise<void> => {
+    const { monitors } = await write('POST', '/v1/bulk', { ...edit, ids, includeOwned: true });
     reloadAll();
+    showReport(reportChange({ monitors: ids, words: nameSome(ids) }, monitors, EDIT));
+  };
+  const add = async (recipient: string): Promise<void> => {
+    const withEscalation = fix?.withEscalation === true;
+    await change({ action: 'add-recipient', recipient, withEscalation });
   };
   const mark = async (): Promise<void> => {
     const labels = { [SILENT_LABEL.name]: SILENT_LABEL.value };
-    await write('POST', '/v1/bulk', { ids, action: 'label', labels, includeOwned: true });
-    reloadAll();
+    await change({ action: 'label', labels });
   };
   return (
     <div className="actions">

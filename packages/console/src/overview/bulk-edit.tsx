@@ -215,6 +215,9 @@ function ScheduleEdit(props: EditProps) {
     <EditForm
       {...props}
       chosen={probed}
+      leftOut={props.chosen
+        .filter(({ type = 'http' }) => isUnprobed(type))
+        .map(({ name }) => ({ name, words: 'Left out: no region checks it' }))}
       change={() => ({ action: 'set-schedule', ...writeSchedule(schedule) })}
       action={(words) => `Set schedule for ${words}`}
       done={(words) => `Set the schedule of ${words}: ${describeSchedule(schedule)}.`}

@@ -4,7 +4,8 @@ import { useState, type ReactNode } from 'react';
 import { subjectOf } from '../api/actions.ts';
 import { write } from '../api/client.ts';
 import { currentPath } from '../base.ts';
-import { showToast } from '../model/toast.ts';
+import { EDIT, reportChange, type Outcome } from '../model/outcomes.ts';
+import { showReport } from '../model/toast.ts';
 import { plural } from '../model/words.ts';
 import { navigate } from '../navigation.tsx';
 import { Checkbox } from '../parts/field.tsx';
@@ -25,6 +26,8 @@ interface FormProps extends EditProps {
   /** The button and the toast, for `3 monitors`. */
   readonly action: (words: string) => string;
   readonly done: (words: string) => string;
+  /** The selected monitors that are not among `chosen`, and why. */
+  readonly leftOut?: readonly Outcome[];
   readonly children: ReactNode;
 }
 
@@ -44,6 +47,7 @@ export function EditForm({
   change,
   action,
   done,
+  leftOut = [],
   children,
   onChange,
   onClose,
@@ -51,7 +55,8 @@ export function EditForm({
   const [includesManaged, setIncludesManaged] = useState(false);
   const [warned, setWarned] = useState<Warned | null>(null);
   const { managed, owners, changed, includeOwned } = splitManaged(chosen, includesManaged);
-  const { monitors: ids, words } = subjectOf(changed);
+  const subject = subjectOf(changed);
+  const { monitors: ids, words } = subject;
   const submit = async (): Promise<void> => {
     const body = {
       ...change(),
@@ -70,11 +75,15 @@ export function EditForm({
       JSON.stringify(found) !== JSON.stringify(warned)
     )
       return;
-    await write('POST', '/v1/bulk', body);
+    const { monitors } = await write('POST', '/v1/bulk', body);
     onChange();
     onClose();
     if (isRename) followRename(chosen[0]?.group ?? '', body.group ?? '');
-    showToast(done(words));
+    const ofFiles = (includesManaged ? [] : managed).map(({ name, owner }) => ({
+      name,
+      words: `Left out: a monitors file (${owner}) manages it`,
+    }));
+    showReport(reportChange(subject, monitors, { ...EDIT, done }, [...ofFiles, ...leftOut]));
   };
   return (
     <ActionForm className="bulk-edit" work={submit}>

@@ -12,15 +12,16 @@ interface FilterBarProps {
   readonly query: ListQuery;
   readonly all: ListTotals['all'];
   readonly period: Period;
+  readonly deleted: { readonly count: number; readonly isShown: boolean };
   /** Other views of the same monitors. */
   readonly children: ReactNode;
 }
 
-export function FilterBar({ query, all, period, children }: FilterBarProps) {
+export function FilterBar({ query, all, period, deleted, children }: FilterBarProps) {
   const { text, states, group, hold } = query;
   const toggle = (state: ShownState): void => {
     const chosen = states.includes(state) ? states.filter((s) => s !== state) : [...states, state];
-    setQuery({ state: chosen.join(',') });
+    setQuery({ state: chosen.join(','), ...(deleted.isShown && { is: null }) });
   };
   return (
     <div className="filters" role="search">
@@ -61,6 +62,18 @@ export function FilterBar({ query, all, period, children }: FilterBarProps) {
             <Icon name={one === 'flapping' ? 'flapping' : 'bellOff'} /> {one} <b>{all[one]}</b>
           </button>
         ))}
+        {(deleted.count > 0 || deleted.isShown) && (
+          <button
+            type="button"
+            className="chip"
+            aria-pressed={deleted.isShown}
+            onClick={() =>
+              setQuery({ is: deleted.isShown ? null : 'deleted', state: null, group: null })
+            }
+          >
+            <Icon name="bin" /> deleted <b>{deleted.count}</b>
+          </button>
+        )}
       </div>
       {group !== null && (
         <button type="button" className="chip" onClick={() => setQuery({ group: null })}>

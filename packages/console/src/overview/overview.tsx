@@ -2,6 +2,7 @@
 import { route } from '@trustmonitor/client';
 import { HOLDS, UPTIME_CSV, type ListTotals, type RegionResource } from '@trustmonitor/protocol';
 import { useContext, useEffect, useMemo, useRef, useState, type ReactNode } from 'react';
+import { useDeletedCount } from '../api/deleted-monitors.ts';
 import { readRows, useListing, type Listed, type Listing } from '../api/listing.ts';
 import { useOpenIncidents, useOpenSilences } from '../api/overview.ts';
 import { useRegions } from '../api/regions.ts';
@@ -35,6 +36,8 @@ const OverviewMap = lazyPart(
   <div className="map-card waiting" />,
 );
 
+const DeletedList = lazyPart(async () => (await import('./deleted-list.tsx')).DeletedList);
+
 const NONE: readonly never[] = [];
 
 export function OverviewPage() {
@@ -44,6 +47,7 @@ export function OverviewPage() {
   const demo = useDemoMonitors(data?.totals.all.total);
   const regions = useRegions();
   const welcome = useWelcome();
+  const deleted = useDeletedCount();
   if (data === null || demo === null) return <LoadState of={{ ...listing, data: null }} />;
   const { total } = data.totals.all;
   if (total === 0 || welcome !== null) {
@@ -53,6 +57,7 @@ export function OverviewPage() {
         {/* The first run says itself which regions share a machine. */}
         <Advice regions={NONE} />
         <FirstRun regions={regions} />
+        {deleted > 0 && <DeletedList text="" isAsked={false} />}
       </>
     );
   }
@@ -61,7 +66,7 @@ export function OverviewPage() {
       <ErrorMessage error={error} retry={reload} />
       {demo.includes(DEMO_SHOP) ? <TourStart /> : <TourLeave />}
       {demo.length === total && <FirstRun regions={regions} />}
-      <Shown query={query} listing={listing} listed={data} regions={regions} />
+      <Shown query={query} listing={listing} listed={data} regions={regions} deleted={deleted} />
     </>
   );
 }
@@ -86,12 +91,15 @@ interface ShownProps {
   readonly listing: Listing;
   readonly listed: Listed;
   readonly regions: readonly RegionResource[];
+  /** How many monitors can be restored. */
+  readonly deleted: number;
 }
 
-function Shown({ query, listing, listed, regions }: ShownProps) {
+function Shown({ query, listing, listed, regions, deleted }: ShownProps) {
   const { period } = listing;
   const { all } = listed.totals;
   const address = useQuery().toString();
+  const showsDeleted = useQuery().get('is') === 'deleted';
   const quiet = useOpenSilences();
   const map = useMap();
   const incidents = useOpenIncidents();
@@ -111,7 +119,12 @@ function Shown({ query, listing, listed, regions }: ShownProps) {
       </Head>
       <OpenNow />
       <Advice regions={regions} />
-      <FilterBar query={query} all={all} period={period}>
+      <FilterBar
+        query={query}
+        all={all}
+        period={period}
+        deleted={{ count: deleted, isShown: showsDeleted }}
+      >
         <button type="button" className="quiet" aria-expanded={map.isOpen} onClick={map.toggle}>
           <Icon name="map" /> Map
         </button>
@@ -127,7 +140,7 @@ function Shown({ query, listing, listed, regions }: ShownProps) {
           />
         </Boundary>
       )}
-      {listed.total === 0 ? (
+      {showsDeleted ? null : listed.total === 0 ? (
         <Empty>
           No monitors match. <Link to={paths.overview}>Clear filters</Link>
         </Empty>
@@ -139,6 +152,9 @@ function Shown({ query, listing, listed, regions }: ShownProps) {
           silences={quiet.data ?? NONE}
           onChange={onChange}
         />
+      )}
+      {(showsDeleted || (deleted > 0 && query.text.trim() !== '')) && (
+        <DeletedList text={query.text} isAsked={showsDeleted} />
       )}
     </>
   );

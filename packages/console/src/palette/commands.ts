@@ -2,6 +2,7 @@
 import {
   HOUR_MS,
   shownState,
+  type DeletedMonitorResource,
   type IncidentResource,
   type MonitorUptime,
   type Scope,
@@ -52,6 +53,7 @@ const PAGES: readonly Command[] = [
     scope: 'monitors:write',
   },
   { words: 'Monitors', to: paths.overview, icon: 'overview', also: 'overview uptime export csv' },
+  { words: 'Deleted monitors', to: paths.deletedMonitors, icon: 'bin', also: 'restore undo trash' },
   { words: 'Ongoing incidents', to: `${paths.incidents}?state=open`, icon: 'incident' },
   { words: 'Incidents', to: paths.incidents, icon: 'incident', also: 'export csv' },
   { words: 'Past alerts', to: paths.pastAlerts, icon: 'warning', also: 'resolved export csv' },
@@ -202,6 +204,15 @@ export function commandsOf(situation: Situation): Command[] {
     ...NEW_MONITORS.filter(isOffered),
   ];
 }
+
+export const openDeleted = ({ id, name, group, target }: DeletedMonitorResource): Command => ({
+  words: name,
+  aside: 'deleted',
+  also: `${id} ${group ?? ''} ${target}`,
+  to: paths.monitor(id),
+  icon: 'bin',
+  monitor: id,
+});
 
 const openGroup = (name: string): Command => ({
   words: `Open group ${name}`,

@@ -8,6 +8,7 @@ import {
   useFound,
   useNamedMonitors,
 } from '../api/monitor-lookup.ts';
+import { useDeletedMatches } from '../api/deleted-monitors.ts';
 import { useOpenIncidents, useOpenSilences } from '../api/overview.ts';
 import { navigate, usePath } from '../navigation.tsx';
 import { startTask } from '../parts/focus.ts';
@@ -17,7 +18,7 @@ import { routeOf } from '../routes.ts';
 import { useSettled } from '../parts/settled.ts';
 import { useSession } from '../session.tsx';
 import { OpenAlerts } from '../api/alerts.ts';
-import { MONITOR_VERBS, commandsOf, type Command } from './commands.ts';
+import { MONITOR_VERBS, commandsOf, openDeleted, type Command } from './commands.ts';
 import { search, withoutVerbs } from './search.ts';
 import { showError } from '../model/toast.ts';
 
@@ -54,7 +55,8 @@ function carryOut({ to, button }: Command): void {
 export function Palette({ onClose }: { readonly onClose: () => void }) {
   const [text, setText] = useState('');
   const { commands, isSearching } = useCommands(text);
-  const shown = search(commands, text);
+  const deleted = useDeletedMatches(useSettled(text));
+  const shown = search(isSearching ? commands : [...commands, ...deleted.map(openDeleted)], text);
   return (
     <Dialog
       open

@@ -1,5 +1,6 @@
 /** A toast that confirms an action, with undo if available. */
 import { useEffect, useSyncExternalStore } from 'react';
+import { groupOutcomes, type Outcome } from '../model/outcomes.ts';
 import { toast, showError } from '../model/toast.ts';
 
 /** Long enough to read it and undo. */
@@ -9,6 +10,7 @@ export function Notices() {
   const shown = useSyncExternalStore(toast.subscribe, toast.get);
   useEffect(() => {
     if (shown === null || shown.isFault) return;
+    if (shown.outcomes.some(({ needsReading }) => needsReading)) return;
     const timer = window.setTimeout(() => toast.set(null), SHOWN_MS);
     return () => window.clearTimeout(timer);
   }, [shown]);
@@ -37,8 +39,23 @@ export function Notices() {
           >
             ×
           </button>
+          {shown.outcomes.length > 0 && <Outcomes all={shown.outcomes} />}
         </div>
       )}
     </div>
+  );
+}
+
+function Outcomes({ all }: { readonly all: readonly Outcome[] }) {
+  return (
+    // It scrolls, so the keyboard must reach it.
+    <dl className="outcomes" tabIndex={0} aria-label="Outcome for each monitor">
+      {[...groupOutcomes(all)].map(([words, some]) => (
+        <div key={words}>
+          <dt>{some.map(({ name }) => `\u2068${name}\u2069`).join(', ')}</dt>
+          <dd>{words}</dd>
+        </div>
+      ))}
+    </dl>
   );
 }

@@ -18,5 +18,10 @@ export const ChangeResource = Strict({
     description:
       'The version after the change: PUT restores it. Null if it is not kept, or the caller may not write.',
   }),
+  obstacle: Type.Optional(
+    Type.String({
+      description: 'Why the caller cannot restore this version, such as a secret that is gone.',
+    }),
+  ),
 });
 export type ChangeResource = Static<typeof ChangeResource>;

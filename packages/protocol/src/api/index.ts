@@ -11,6 +11,7 @@ export * from './channels.ts';
 export * from './checks.ts';
 export * from './client-removal.ts';
 export * from './clients.ts';
+export * from './deleted-monitors.ts';
 export * from './deployments.ts';
 export * from './domains.ts';
 export * from './key-exchanges.ts';

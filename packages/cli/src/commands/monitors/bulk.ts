@@ -4,6 +4,7 @@ import {
   isEverything,
   isTrustMonitorError,
   MONITOR_KIND,
+  RESTORABLE_DAYS,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
@@ -22,7 +23,11 @@ import { plural } from '@trustmonitor/cli-base/output/words';
 const ACTIONS = {
   pause: ['paused', 'Paused', 'stop checking monitors, and close their open incidents'],
   resume: ['running', 'Resumed', 'check paused monitors again'],
-  delete: ['deleted', 'Deleted', 'delete monitors; their history stays'],
+  delete: [
+    'deleted',
+    'Deleted',
+    `delete monitors; they can be restored for ${RESTORABLE_DAYS} days`,
+  ],
 } as const;
 type Action = keyof typeof ACTIONS;
 
@@ -99,7 +104,7 @@ async function change(
   ids: readonly string[],
   api: ApiClient,
   { json, dryRun }: Options,
-  { terminal }: Context,
+  { settings, terminal }: Context,
 ): Promise<void> {
   const [state, done] = ACTIONS[action];
   const { foreseeUndoing } = await import('../../platform/verbs/effects.ts');
@@ -120,10 +125,18 @@ async function change(
   const { monitors, matched, changed } = result;
   if (json === true) terminal.json(result);
   else {
-    for (const { id } of monitors) terminal.print(`${id} ${dryRun ? 'would be' : 'is'} ${state}.`);
+    const verb = dryRun ? 'would be' : 'is';
+    for (const one of monitors)
+      terminal.print(`${one.id} ${one.change === 'unchanged' ? 'is already' : verb} ${state}.`);
     const rest = matched === changed ? '' : `; ${matched - changed} already ${state}`;
     const total = `${dryRun ? `Would ${action}` : done} ${plural(changed, 'monitor')}${rest}.`;
     if (matched > 1) terminal.say(total);
+    if (action === 'delete' && !dryRun) {
+      const named = monitors.map(({ id }) => id).join(' ');
+      terminal.say(
+        `To undo it within ${RESTORABLE_DAYS} days: ${settings.commandName} monitors restore ${named}`,
+      );
+    }
   }
   for (const note of notes.flat()) terminal.say(note);
   if (dryRun) terminal.say('This was a dry run: nothing was changed.');

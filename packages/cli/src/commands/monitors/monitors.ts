@@ -35,6 +35,7 @@ import { readLabels } from '../../platform/input/labels.ts';
 import { deleteCommand, switchCommand } from './bulk.ts';
 import { checkNowCommand } from './check-now.ts';
 import { targetFrom } from './check/target.ts';
+import { deletedCommand, restoreCommand } from './deleted.ts';
 import { keyExchangesCommand } from './key-exchanges.ts';
 import { tuneCommand } from './tune.ts';
 import { readUptime } from './uptime.ts';
@@ -96,6 +97,8 @@ const VIEW: View<MonitorResource, Flags> = {
 
 export function command(context: Context): Command {
   return withApiData(resourceCommand(VIEW, context, { delete: deleteCommand(context) }))
+    .addCommand(deletedCommand(context))
+    .addCommand(restoreCommand(context))
     .addCommand(switchCommand('pause', context))
     .addCommand(switchCommand('resume', context))
     .addCommand(checkNowCommand(context))

@@ -108,6 +108,18 @@ function restoreCommand({ settings, terminal }: Context): Command {
           hint: `Choose a change that created or changed it: trustmonitor history ${id}.`,
         });
       }
+      if (change.obstacle !== undefined) {
+        const isDeleted = options.kind === MONITOR_KIND.name && (await api.lacks(path));
+        throw new TrustMonitorError(
+          'input.invalid',
+          `this version cannot be restored: ${change.obstacle}`,
+          {
+            hint: isDeleted
+              ? `Restore the monitor first, with its secrets: trustmonitor monitors restore ${id}.`
+              : 'Edit it instead, and give what is missing.',
+          },
+        );
+      }
       await api.restore(path, change.spec);
       if (options.json !== true)
         terminal.print(`Restored ${id} as it was at ${instant(change.at)}.`);

@@ -50,6 +50,7 @@ import { proofLinkRoutes } from './incidents/proof-links.ts';
 import { reportLinkRoutes } from './evidence/report-links.ts';
 import { reportEmailRoutes } from './evidence/report-emails.ts';
 import { reportRoutes } from './evidence/reports.ts';
+import { deletedMonitorRoutes } from './monitors/deleted.ts';
 import { revisionRoutes } from './monitors/revisions.ts';
 import { lookBackRoutes } from './history/look-back.ts';
 import { roundRoutes } from './history/rounds.ts';
@@ -113,6 +114,7 @@ export const ROUTES: readonly Routes[] = [
   signedResultRoutes,
   monitorRoutes,
   revisionRoutes,
+  deletedMonitorRoutes,
   changeRoutes,
   bulkRoutes,
   clientRoutes,

@@ -17,6 +17,8 @@ import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { BY_UUID, paginate } from '../http/pagination.ts';
 import { selectChanges } from '../../manage/versions/changes.ts';
+import { addObstacles } from '../../manage/versions/obstacles.ts';
+import { describeSingleRun } from '../http/resources/run.ts';
 import { callerIn } from '../http/access/auth.ts';
 import { reachOf } from '../../platform/teams/index.ts';
 
@@ -27,7 +29,8 @@ const TEAM_RULES = new Map<ResourceKind, TeamRule>([
   [MAINTENANCE_KIND, 'filtered'],
 ]);
 
-export function changeRoutes(app: Router, { database }: ApiContext): void {
+export function changeRoutes(app: Router, context: ApiContext): void {
+  const { database } = context;
   for (const kind of RESOURCE_KINDS) {
     const isSingle = kind.isSingle === true;
     const teams = TEAM_RULES.get(kind);
@@ -38,15 +41,17 @@ export function changeRoutes(app: Router, { database }: ApiContext): void {
       ...(!isSingle && { params: Strict({ id: Slug }) }),
       querystring: PageQuery,
       response: { 200: PageOf(ChangeResource) },
-      handler: (request) => {
+      handler: async (request) => {
         const { id = kind.name } = request.params as { id?: string };
         const writable = reachOf(callerIn(request), kind.scopes.write);
         // A role in a team changes only the kinds that a team can have.
         const mayWrite = writable !== null && (teams !== undefined || !writable.isLimited);
         const reader = { reach: reachIn(request), mayWrite };
-        return paginate(request.query, BY_UUID, (before, limit) =>
+        const page = await paginate(request.query, BY_UUID, (before, limit) =>
           selectChanges(database, { kind, id }, { before, limit }, reader),
         );
+        const run = { ...describeSingleRun(request, context), reach: writable ?? reader.reach };
+        return { ...page, data: await addObstacles(database, { kind, id }, page.data, run) };
       },
     });
   }

@@ -5,6 +5,8 @@ import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
 import { deleteHeartbeats, renewHeartbeat, startHeartbeat } from './heartbeats-table.ts';
 
+export type Before = Pick<StoredMonitor, 'definition' | 'openIncident'>;
+
 /**
  * `stored` has the previous revisions, except for new or deleted monitors.
  *
@@ -14,7 +16,7 @@ import { deleteHeartbeats, renewHeartbeat, startHeartbeat } from './heartbeats-t
 export async function expectReports(
   tx: Queryable,
   definitions: readonly Monitor[],
-  stored: ReadonlyMap<string, StoredMonitor>,
+  stored: ReadonlyMap<string, Before>,
 ): Promise<void> {
   const others = definitions.filter(({ check }) => !takesPings(check));
   await deleteHeartbeats(

@@ -3,6 +3,7 @@ import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clocks } from '../../platform/runtime/clock.ts';
 import { applyRetention, archiveLog } from './drop-expired.ts';
+import { eraseUnusedSecrets } from './erase-secrets.ts';
 import { selectResultDays } from './kept-results.ts';
 import { selectOldestPending } from './retention-table.ts';
 import type { Database } from '../../platform/store/database.ts';
@@ -85,6 +86,7 @@ export class PartitionManager {
   async #drop(): Promise<void> {
     const { database, settled, log, retention } = this.#deps;
     try {
+      await eraseUnusedSecrets(database);
       const pending = await selectOldestPending(database, await selectWholeSince(database));
       if (!(await this.#markPending(pending.raw))) return;
       const periods = { ...retention, rawDays: await selectResultDays(database, retention) };

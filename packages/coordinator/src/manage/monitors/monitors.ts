@@ -28,7 +28,7 @@ import type { Closings } from '../../alerting/incidents/close-incidents.ts';
 import { isByAdmin } from '../../platform/accounts/tokens-table.ts';
 import { sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
 import { requireExpectable } from '../../fleet/heartbeats/expected.ts';
-import { expectReports } from '../../fleet/heartbeats/expect.ts';
+import { expectReports, type Before } from '../../fleet/heartbeats/expect.ts';
 import { auditedFields, type View } from '../../platform/resources/index.ts';
 import { type SecretBox, isSealedValue } from '../../platform/runtime/secret-box.ts';
 import { insertAudits, type Actor, type AuditEntry } from '../../platform/store/audit.ts';
@@ -85,10 +85,9 @@ export function prepareCheck(
   enrolled: readonly EnrolledRegion[],
 ): PreparedMonitor {
   const { monitor, secrets } = validateMonitor(input, defaults);
-  requirePushKey(monitor, enrolled);
   requireDirectHttp2(monitor);
   requireExpectable(monitor.check, Date.now());
-  requireReachableQuorum(monitor, enrolled);
+  requireCheckable(monitor, enrolled);
   // A region that has no agent yet may be private too.
   const privateRegions = monitor.regions.filter(
     (name) =>
@@ -110,6 +109,12 @@ export function requireChannels(
       ...(!channels.some(({ id }) => id === notify) && { hint: 'Add the channel first.' }),
     });
   }
+}
+
+/** Throws if today's network cannot check a monitor that was valid when it was written. */
+export function requireCheckable(monitor: Monitor, enrolled: readonly EnrolledRegion[]): void {
+  requirePushKey(monitor, enrolled);
+  requireReachableQuorum(monitor, enrolled);
 }
 
 /** The coordinator judges pings and members, and it needs a key to vote. */
@@ -249,6 +254,8 @@ export async function writeLocked(
 interface Changed {
   readonly item: PreparedMonitor;
   readonly stored: StoredMonitor | null;
+  /** It was deleted, and returns with the check that it had. */
+  readonly isRestored?: boolean;
 }
 
 /** Writes a revision of each. All must be locked, with unique ids, and have their clients. */
@@ -274,13 +281,17 @@ export async function writeRevisions(
   await detachNamesakes(tx, added, writing.actor);
   await insertRevisions(tx, revisions);
   await storePlaces(tx, placed, writing);
-  const before = new Map(
-    changed.flatMap(({ stored }) => (stored ? [[stored.definition.id, stored]] : [])),
-  );
-  await expectReports(tx, definitions, before);
+  await expectReports(tx, definitions, new Map(changed.flatMap(listBefore)));
   for (const one of changed) noteStop(one, writing.closings);
   const entries = await mapInSlices(changed, (one) => entryOf(one, writing));
   await insertAudits(tx, entries);
+}
+
+/** A restored heartbeat goes on like one that was paused, so it keeps its pings. */
+function listBefore({ item: { definition }, stored, isRestored }: Changed): [string, Before][] {
+  const paused = { definition: { ...definition, enabled: false }, openIncident: null };
+  const before = isRestored === true ? paused : stored;
+  return before === null ? [] : [[definition.id, before]];
 }
 
 function noteStop({ item: { definition }, stored }: Changed, closings: Closings): void {
@@ -293,12 +304,13 @@ function noteStop({ item: { definition }, stored }: Changed, closings: Closings)
 const nextRevision = ({ definition }: PreparedMonitor, { locked }: Writing): number =>
   (locked.get(definition.id)?.revision ?? 0) + 1;
 
-function entryOf({ item, stored }: Changed, writing: Writing): AuditEntry {
+function entryOf({ item, stored, isRestored }: Changed, writing: Writing): AuditEntry {
   const { definition } = item;
   const after = viewAfter(item, stored, writing.box);
+  const added = isRestored === true ? 'monitor.restored' : 'monitor.created';
   return {
     actor: writing.actor,
-    action: stored === null ? 'monitor.created' : 'monitor.updated',
+    action: stored === null ? added : 'monitor.updated',
     subject: definition.id,
     detail: {
       revision: nextRevision(item, writing),

@@ -1,5 +1,5 @@
 /** What the deletion of monitors takes away. `references/review.ts` finds what others lose. */
-import { plural, type ActReview } from '@trustmonitor/protocol';
+import { RESTORABLE_DAYS, plural, type ActReview } from '@trustmonitor/protocol';
 import { selectAlertsBy } from '../../notifying/alerts/lives-table.ts';
 import { warnOfNextApply } from '../../platform/runtime/describe-act.ts';
 import { listSome } from '../../platform/runtime/text.ts';
@@ -10,6 +10,7 @@ export async function describeDeletion(db: Queryable, ids: readonly string[]): P
   const { length: open } = await selectAlertsBy(db, 'monitor', ids);
   return [
     'Checks stop. History and incidents are kept.',
+    `You can restore ${ids.length === 1 ? 'it' : 'them'} for ${RESTORABLE_DAYS} days. After that, stored secrets are erased.`,
     ...(open === 0 ? [] : [`This closes ${plural(open, 'open incident')}.`]),
   ];
 }

@@ -4,6 +4,7 @@ import {
   CHANNEL_KIND,
   MAINTENANCE_KIND,
   NAMED_SLA_KIND,
+  RESTORABLE_DAYS,
   STATUS_PAGE_KIND,
   isMemberOf,
   isSelected,
@@ -29,7 +30,7 @@ const selectsAlike = (was: Referred, is: Referred): boolean =>
   isDeepStrictEqual([was.rule, was.dependsOn, was.teams], [is.rule, is.dependsOn, is.teams]);
 
 const KEEP = 'To keep that, undo the edit, or change the selector to match.';
-const RESTORE = 'To get it back, add the monitor again with the same id and target.';
+const RESTORE = `To get it back, restore the monitor within ${RESTORABLE_DAYS} days, or add it again with the same id and target.`;
 
 const listWhere = ({ monitors }: Setup, test: (one: Referred) => boolean): Referred[] =>
   [...monitors.values()].filter(test);

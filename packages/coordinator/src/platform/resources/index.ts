@@ -15,4 +15,4 @@ export type {
   Writing,
 } from './resource.ts';
 export { Section } from './section.ts';
-export { removeOne, selectOne, writeOne } from './single.ts';
+export { removeOne, selectOne, validateOne, writeOne } from './single.ts';

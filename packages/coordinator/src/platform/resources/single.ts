@@ -47,20 +47,31 @@ export async function writeOne<Item, Stored extends AnyStored, By extends Applyi
   await (storage.locksRecipients || foreseen?.writeImplied ? lock : shareLock)(tx, 'telling');
   const run = { ...given, channels: await selectChannels(tx) };
   await storage.lock(tx, (await read()).listed, by, run.reach);
-  const { listed, ...writing } = await read();
-  storage.validate?.(writing, run);
-  await storage.requireUnnamed?.(tx, listed.items, () => false);
-  if (storage.validateAlone) await storage.validateAlone(tx, writing, run);
-  else {
-    const faults = (await storage.validateAll?.(tx, listed, run)) ?? [];
-    requireNoFaults(faults.map((one) => ({ ...one, pointer: one.pointer.replace(/^\/0/, '') })));
-  }
+  const { listed: _listed, ...writing } = await read();
+  await validateOne(tx, storage, { ...writing, id }, run);
   const { item, writeImplied } = (await storage.assign?.(tx, writing.item, run)) ?? {
     item: writing.item,
   };
   await writeImplied?.(by.actor);
   await storage.write(tx, [{ ...writing, item }], run, by);
   await storage.finish?.(by);
+}
+
+/** Throws if the item does not fit what is stored. It only reads. */
+export async function validateOne<Item, Stored extends AnyStored, By extends Applying>(
+  db: Queryable,
+  storage: Storage<unknown, Item, Stored, By>,
+  { id, ...writing }: { readonly id: string; readonly item: Item; readonly stored: Stored | null },
+  run: Run,
+): Promise<void> {
+  const listed = { items: [writing.item], ids: [id], pruned: [] };
+  storage.validate?.(writing, run);
+  await storage.requireUnnamed?.(db, listed.items, () => false);
+  if (storage.validateAlone) await storage.validateAlone(db, writing, run);
+  else {
+    const faults = (await storage.validateAll?.(db, listed, run)) ?? [];
+    requireNoFaults(faults.map((one) => ({ ...one, pointer: one.pointer.replace(/^\/0/, '') })));
+  }
 }
 
 export async function removeOne<Stored extends AnyStored, By extends Applying>(

@@ -59,6 +59,10 @@ const STATE = `case when (r.definition ->> 'enabled')::boolean is false then 'pa
 
 const PORT = `(r.definition #>> '{check,port}')::int`;
 
+/** SQL on `monitor m` and `monitor_revision r`. */
+export const SEARCHED_TEXT = `lower(concat_ws(' ', m.id, r.definition ->> 'name',
+  r.definition ->> 'group', ${CHECK_TYPE}, concat_ws(':', ${ADDRESS}, ${PORT})))`;
+
 const FROM = `
   from monitor m
   join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -70,8 +74,7 @@ const FROM = `
    and ($4::text[] is null or ${STATE} = any($4))
    and ($5::boolean is null or (r.definition ->> 'enabled')::boolean = $5)
    and ($6::text is null or m.owner = $6)
-   and ($7::text is null or strpos(lower(concat_ws(' ', m.id, r.definition ->> 'name',
-         r.definition ->> 'group', ${CHECK_TYPE}, concat_ws(':', ${ADDRESS}, ${PORT}))), lower($7)) > 0)
+   and ($7::text is null or strpos(${SEARCHED_TEXT}, lower($7)) > 0)
    and ($8::text[] is null or m.id = any($8))
    and ($9::text is null or $9 = ${CHECK_TYPE})
    and ($10::text is null or m.client = $10)`;

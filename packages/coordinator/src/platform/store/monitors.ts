@@ -331,7 +331,7 @@ export async function selectScheduledShards(
 /** Soft-deletes monitors and clears their owner. History and incidents are kept. */
 export async function markMonitorsDeleted(tx: Queryable, ids: readonly string[]): Promise<void> {
   const { rows } = await tx.query<Deletion>(
-    `update monitor set deleted_at = $now, updated_at = $now, owner = null
+    `update monitor set deleted_at = $now, updated_at = $now, former_owner = owner, owner = null
       where id = any($1::text[]) and deleted_at is null returning id, revision, ${epochMs('deleted_at')} as "atMs"`,
     [ids],
   );

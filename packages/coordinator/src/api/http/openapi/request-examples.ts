@@ -69,6 +69,7 @@ const BY_PATH: Readonly<Record<string, readonly [object, object?]>> = {
   '/v1/moves': [{ ids: ['checkout'], teams: ['payments'] }],
   '/v1/silences': [{ match: selector, ...night, reason }],
   '/v1/bulk': [{ action: 'pause', match: selector }],
+  '/v1/deleted-monitors/restore': [{ ids: ['checkout'] }],
   '/v1/clients': [{ id: 'florist', name: 'Florist' }, { selector: { groups: ['Florist'] } }],
   '/v1/client-removals': [{ group: 'Bakery', dryRun: true }],
   '/v1/recovery/file': [{}],
