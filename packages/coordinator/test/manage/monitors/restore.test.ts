@@ -2,6 +2,7 @@
 import {
   CHECK_KINDS,
   RESTORABLE_DAYS,
+  uuid7Time,
   type ChangeResource,
   type DeletedMonitorDetail,
   type DeletedMonitorResource,
@@ -96,6 +97,16 @@ test('a monitor of each type returns as it was, and is checked with its secrets'
   await remove(...ids);
   expect((await listDeleted('q=of-&limit=200')).data.map(({ id }) => id)).toEqual(ids.toSorted());
 
+  await until('the checks to stop', () =>
+    ids.every((id) => !network.coordinator.loop().monitors.get(id)),
+  );
+  const [restoredMs, sent] = [Date.now(), new Map<string, string[]>()];
+  for (const id of ids) {
+    network.behave(id, ({ round, secrets }) => {
+      if (uuid7Time(round) >= restoredMs) sent.set(id, Object.values(secrets));
+      return 'up';
+    });
+  }
   const outcomes = await restore(...ids);
   expect(outcomes.filter(({ change }) => change !== 'restore')).toEqual([]);
   const expectChecked = async (was: MonitorResource, i: number) => {
@@ -104,17 +115,10 @@ test('a monitor of each type returns as it was, and is checked with its secrets'
     expect(await api.monitor(id)).toMatchObject({ spec, checkDigest, pingUrl, revision });
     if (type === 'heartbeat') expect((await fetch(api.url + pathOf(was))).status).toBe(200);
     if (isProbed(type)) {
-      await until(`${id} to be scheduled`, () => {
-        return network.coordinator.loop().monitors.get(id)?.revision === revision;
-      });
-      let sent: string[] | undefined;
-      await network.trigger(id, (job) => {
-        sent = Object.values(job.secrets);
-        return 'up';
-      });
+      const secrets = await until(`a check of ${id}`, () => sent.get(id));
       const sample = JSON.stringify(SAMPLES[type]);
       const given = [PASSWORD, key.split('\n')[1]!].filter((one) => sample.includes(one));
-      expect(sent, type).toEqual(given.map((one) => expect.stringContaining(one)));
+      expect(secrets, type).toEqual(given.map((one) => expect.stringContaining(one)));
     }
     await api.verdict(id, 'up');
   };
