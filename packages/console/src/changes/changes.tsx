@@ -75,7 +75,7 @@ export function Changes({
               <b>
                 <bdi>{describeActor(change)}</bdi>
               </b>{' '}
-              {DONE[change.action]}{' '}
+              {change.restored === true ? 'restored it' : DONE[change.action]}{' '}
               <span className="muted">
                 <Ago at={change.at} />
               </span>

@@ -1,11 +1,15 @@
 /** The page of a monitor that does not exist. One that was deleted says what it checked, and can be restored. */
 import { route } from '@trustmonitor/client';
-import { cleanText, type DeletedMonitorDetail } from '@trustmonitor/protocol';
+import {
+  cleanText,
+  fieldWords,
+  valueWords,
+  type DeletedMonitorDetail,
+} from '@trustmonitor/protocol';
 import { restoreAll } from '../api/actions.ts';
 import { getOptional, hasStatus } from '../api/client.ts';
 import { reloadAll, useRead, type Resource } from '../api/resource.ts';
 import { ChangeList } from '../changes/history.tsx';
-import { fieldWords, valueWords } from '../model/field-words.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Facts, LoadState, PageHead, PageState, Section } from '../parts/basics.tsx';

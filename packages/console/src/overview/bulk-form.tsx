@@ -34,6 +34,11 @@ interface FormProps extends EditProps {
 /** What the user must see before the change. */
 type Warned = Required<Pick<BulkResult, 'published' | 'carried'>>;
 
+const describeManaged = ({ name, owner }: MonitorUptime): Outcome => ({
+  name,
+  words: `Left out: a monitors file (${owner}) manages it`,
+});
+
 /** The page of a group moves to its new name. */
 function followRename(from: string, to: string): void {
   if (currentPath() === paths.monitorGroup(from))
@@ -41,17 +46,8 @@ function followRename(from: string, to: string): void {
 }
 
 /** A change that publishes monitors, or edits a file's selectors, is submitted twice: the first time only says so. */
-export function EditForm({
-  chosen,
-  isRename = false,
-  change,
-  action,
-  done,
-  leftOut = [],
-  children,
-  onChange,
-  onClose,
-}: FormProps) {
+export function EditForm({ chosen, isRename = false, leftOut = [], ...props }: FormProps) {
+  const { change, action, done, children, onChange, onClose } = props;
   const [includesManaged, setIncludesManaged] = useState(false);
   const [warned, setWarned] = useState<Warned | null>(null);
   const { managed, owners, changed, includeOwned } = splitManaged(chosen, includesManaged);
@@ -79,10 +75,7 @@ export function EditForm({
     onChange();
     onClose();
     if (isRename) followRename(chosen[0]?.group ?? '', body.group ?? '');
-    const ofFiles = (includesManaged ? [] : managed).map(({ name, owner }) => ({
-      name,
-      words: `Left out: a monitors file (${owner}) manages it`,
-    }));
+    const ofFiles = includesManaged ? [] : managed.map(describeManaged);
     showReport(reportChange(subject, monitors, { ...EDIT, done }, [...ofFiles, ...leftOut]));
   };
   return (

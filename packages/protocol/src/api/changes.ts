@@ -11,6 +11,9 @@ export const ChangeResource = Strict({
   ...ACTOR_FIELDS,
   actorName: Nullable(Type.String()),
   action: Type.Enum(['create', 'update', 'delete']),
+  restored: Type.Optional(
+    Type.Boolean({ description: 'For `create`: a deleted monitor was restored.' }),
+  ),
   fields: Type.Union([Type.Array(FieldChange), Type.Null()], {
     description: 'As a monitors file writes them. Null if an earlier release did not record them.',
   }),

@@ -1,11 +1,5 @@
 /** `trustmonitor monitors deleted|restore` */
-import {
-  DeletedMonitorResource,
-  RESTORABLE_DAYS,
-  RestoreResult,
-  Slug,
-  parserOf,
-} from '@trustmonitor/protocol';
+import { DeletedMonitorResource, RESTORABLE_DAYS, RestoreResult } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
 import type { Context } from '@trustmonitor/cli-base/context';
@@ -15,6 +9,7 @@ import { ago, instant, plural } from '@trustmonitor/cli-base/output/words';
 import { connectToChange } from '../../platform/ask-first.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { findNamed, noSuch } from '../../platform/names/match.ts';
+import { mayBeId } from '../../platform/names/resolve.ts';
 
 const listDeleted = (api: ApiClient, q?: string) =>
   api.list('/v1/deleted-monitors', DeletedMonitorResource, q ? { q } : {});
@@ -87,11 +82,11 @@ async function findIds(api: ApiClient, texts: readonly string[]): Promise<string
   const listed = new Set(all.map(({ id }) => id));
   const ids: string[] = [];
   for (const text of texts) {
-    const mayBeId = parserOf(Slug).check(text) as boolean;
     // `restore shop`, run twice, must not go on to another monitor whose name is shop.
-    const isId = listed.has(text) || (mayBeId && !(await api.lacks(`/v1/monitors/${text}`)));
+    const isId =
+      listed.has(text) || (mayBeId('monitor', text) && !(await api.lacks(`/v1/monitors/${text}`)));
     const id = isId ? text : findNamed(all, text, 'deleted monitor')?.id;
-    if (id === undefined && !mayBeId)
+    if (id === undefined && !mayBeId('monitor', text))
       throw noSuch('deleted monitor', text, all, '`trustmonitor monitors deleted` lists them');
     ids.push(id ?? text);
   }

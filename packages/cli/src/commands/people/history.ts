@@ -64,7 +64,8 @@ function listCommand({ settings, terminal }: Context): Command {
 
 function describeChange(change: ChangeResource): string[] {
   const { id, at, action, fields } = change;
-  const head = printable(`${instant(at)}  ${describeActor(change)} ${DONE[action]}  (${id})`);
+  const done = change.restored === true ? 'restored it' : DONE[action];
+  const head = printable(`${instant(at)}  ${describeActor(change)} ${done}  (${id})`);
   return [head, ...(action === 'update' ? (fields ?? []).map(describeField) : [])];
 }
 

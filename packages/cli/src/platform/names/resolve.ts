@@ -33,7 +33,7 @@ interface Resolved {
 const commandOf = (kind: NamedKind): string => (kind === 'maintenance' ? kind : `${kind}s`);
 
 /** Not a type guard: anything else is still a string. */
-const mayBeId = (kind: NamedKind, text: string): boolean =>
+export const mayBeId = (kind: NamedKind, text: string): boolean =>
   parserOf(kind === 'slo' ? SloId : Slug).check(text);
 
 /**

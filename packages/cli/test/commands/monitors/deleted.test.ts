@@ -35,5 +35,6 @@ test('deleted monitors are listed, and restored by id or name, each with its out
       'shop is restored.\nwiki is restored.\n',
     stderr: 'Restored 2 monitors; 1 refused.\n',
   });
+  expect((await run('history', 'shop')).stdout).toMatch(/^.* restored it .*\n.* deleted it /);
   expect((await run('monitors', 'deleted')).stderr).toContain('No monitor was deleted');
 });

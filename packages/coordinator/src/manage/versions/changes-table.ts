@@ -9,6 +9,7 @@ export interface StoredChange {
   readonly actor: string;
   readonly names: AuditNames;
   readonly action: 'create' | 'update' | 'delete';
+  readonly isRestored: boolean;
   /** Null in entries from before differences were recorded. */
   readonly fields: FieldChange[] | null;
   /** The definition after the change, without its hidden fields. A monitor has `revision` instead. */
@@ -27,7 +28,7 @@ export async function selectChangePage(
   const { rows } = await db.query<StoredChange>(
     `select uid as id, at, actor, ${AUDIT_NAMES} as names,
             case when after is null then 'delete' when before is null then 'create' else 'update' end
-              as action,
+              as action, audit.action = 'monitor.restored' as "isRestored",
             detail -> 'fields' as fields, detail -> 'version' as version,
             (detail ->> 'revision')::int as revision,
             lead(detail -> 'version') over (order by audit.id desc) as previous

@@ -44,7 +44,17 @@ export async function selectChanges(
           : await selectRevision(db, id, revision);
     const spec = definition && { ...kind.written(definition) };
     const at = row.at.toISOString();
-    changes.push({ id: row.id, at, actor, actorName: null, ...who, action, fields, spec });
+    changes.push({
+      id: row.id,
+      at,
+      actor,
+      actorName: null,
+      ...who,
+      action,
+      fields,
+      spec,
+      ...(row.isRestored && { restored: true }),
+    });
   }
   return changes;
 }

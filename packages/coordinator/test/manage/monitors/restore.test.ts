@@ -118,7 +118,7 @@ test('a monitor of each type returns as it was, and is checked with its secrets'
       const secrets = await until(`a check of ${id}`, () => sent.get(id));
       const sample = JSON.stringify(SAMPLES[type]);
       const given = [PASSWORD, key.split('\n')[1]!].filter((one) => sample.includes(one));
-      expect(secrets, type).toEqual(given.map((one) => expect.stringContaining(one)));
+      expect(secrets, type).toEqual(given.map((one): unknown => expect.stringContaining(one)));
     }
     await api.verdict(id, 'up');
   };
