@@ -65,13 +65,14 @@ test.skipIf(because('it needs chromium', chromium === null))(
       );
 
     await page.goto('/monitors/intranet');
+    await button('More actions').click();
     await deleteChosen();
     await button('Undo').click();
     await toast.getByText('Restored Intranet.').waitFor();
     await expectChecked();
 
     await page.getByRole('link', { name: 'Intranet' }).click();
-    await button('Check now').waitFor();
+    await button('More actions').click();
     await deleteChosen();
     await page.goBack();
     await page.getByRole('heading', { name: 'Intranet is deleted' }).waitFor();

@@ -1,15 +1,11 @@
 /** The page of a monitor that does not exist. One that was deleted says what it checked, and can be restored. */
 import { route } from '@trustmonitor/client';
-import {
-  cleanText,
-  fieldWords,
-  valueWords,
-  type DeletedMonitorDetail,
-} from '@trustmonitor/protocol';
+import { fieldWords, valueWords, type DeletedMonitorDetail } from '@trustmonitor/protocol';
 import { restoreAll } from '../api/actions.ts';
 import { getOptional, hasStatus } from '../api/client.ts';
 import { reloadAll, useRead, type Resource } from '../api/resource.ts';
 import { ChangeList } from '../changes/history.tsx';
+import { describeTarget } from '../model/deleted-monitor.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Facts, LoadState, PageHead, PageState, Section } from '../parts/basics.tsx';
@@ -33,8 +29,14 @@ export function MissingMonitor({
   return read.data === null ? <LoadState of={read} /> : <Deleted monitor={read.data.monitor} />;
 }
 
+/** The name under which a secret is stored means nothing to a reader. */
+const hideReferences = (value: unknown): unknown =>
+  JSON.parse(JSON.stringify(value), (_key, one: unknown) =>
+    typeof one === 'object' && one !== null && 'secretRef' in one ? '(secret)' : one,
+  );
+
 function Deleted({ monitor }: { readonly monitor: DeletedMonitorDetail }) {
-  const { id, name, target, deletedAt, restorableUntil, obstacle, notes, spec } = monitor;
+  const { id, name, deletedAt, restorableUntil, obstacle, notes, spec } = monitor;
   const mayWrite = useMay('monitors:write', { ...monitor, labels: {} });
   const { id: _id, name: _name, ...settings } = spec;
   return (
@@ -55,7 +57,7 @@ function Deleted({ monitor }: { readonly monitor: DeletedMonitorDetail }) {
         lead={
           <>
             <p>
-              <bdi>{cleanText(target)}</bdi> · deleted <Ago at={deletedAt} />. Its history and
+              <bdi>{describeTarget(monitor)}</bdi> · deleted <Ago at={deletedAt} />. Its history and
               incidents are kept.
             </p>
             {obstacle === null ? (
@@ -85,7 +87,7 @@ function Deleted({ monitor }: { readonly monitor: DeletedMonitorDetail }) {
         <Facts
           facts={Object.entries(settings).map(([field, value]) => ({
             name: fieldWords(field),
-            value: valueWords(value),
+            value: valueWords(hideReferences(value)),
           }))}
         />
       </Section>

@@ -2,7 +2,6 @@
 import { route } from '@trustmonitor/client';
 import type { RoundResource } from '@trustmonitor/protocol';
 import { useOpenAlerts } from '../api/alerts.ts';
-import { hasStatus } from '../api/client.ts';
 import type { FeedEvent } from '../api/feed.ts';
 import { useMonitorPeriod } from '../api/period.ts';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
@@ -35,8 +34,7 @@ export function MonitorPage({ id }: { readonly id: string }) {
   // Keep the previous round until the next has loaded.
   const detail = useLastSeen(useResource(newest && route('/v1/rounds/{id}', { id: newest.id })));
   const isLoading = rounds.data === null || (newest !== null && detail === null);
-  if (monitor.data === null || hasStatus(monitor.error, 404))
-    return <MissingMonitor id={id} of={monitor} />;
+  if (monitor.data === null) return <MissingMonitor id={id} of={monitor} />;
   const { data, error, reload } = monitor;
   return (
     <>

@@ -1,7 +1,8 @@
 /** The deleted monitors that can be restored. */
-import { RESTORABLE_DAYS, cleanText, type DeletedMonitorResource } from '@trustmonitor/protocol';
+import { RESTORABLE_DAYS, type DeletedMonitorResource } from '@trustmonitor/protocol';
 import { restoreAll } from '../api/actions.ts';
 import { routeDeleted } from '../api/deleted-monitors.ts';
+import { describeTarget } from '../model/deleted-monitor.ts';
 import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
@@ -63,7 +64,7 @@ interface RowProps {
 }
 
 function Row({ monitor, isOffered }: RowProps) {
-  const { id, name, group, type, target, deletedAt, restorableUntil, obstacle } = monitor;
+  const { id, name, group, type, deletedAt, restorableUntil, obstacle } = monitor;
   return (
     <li>
       <div className="grow">
@@ -73,7 +74,7 @@ function Row({ monitor, isOffered }: RowProps) {
         </Link>{' '}
         <span className="muted">
           {group !== null && <bdi>{group} · </bdi>}
-          <bdi>{cleanText(target)}</bdi>
+          <bdi>{describeTarget(monitor)}</bdi>
         </span>
         <p className="muted">
           Deleted <Ago at={deletedAt} />.{' '}
