@@ -71,7 +71,7 @@ async function run(...flags: string[]): Promise<string> {
 
 test('the command prints a table, JSON and CSV', async () => {
   expect(await run()).toMatch(
-    /search +13 +13 +13 +13 +9 min 45 s\ncheckout +3 +0 +0 +3 +30 min +5 min/,
+    /search +13 +13 +13 +0 +13 +9 min 45 s\ncheckout +3 +0 +0 +0 +3 +30 min +5 min/,
   );
   expect(JSON.parse(await run('--json'))).toMatchObject({ pages: 16, atNight: 13 });
   expect(await run('--by', 'person', '--csv')).toContain(

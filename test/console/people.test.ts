@@ -190,15 +190,15 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await ada.goto('/');
     const clicks = await meter.measure('who changed this monitor, and undo it', async () => {
       await ada.getByRole('link', { name: 'Checkout' }).first().click();
-      await shows(ada, 'ben changed it');
+      await shows(ada, 'ben (ben@example.com) changed it');
       expect(await ada.locator('.difference').innerText()).toMatch(/Running\s+yes → no/);
       await press(ada, 'Restore this version');
-      await shows(ada, 'Ada changed it');
+      await shows(ada, 'Ada (ada@example.com) changed it');
     });
     expect(clicks).toBe(2);
     await review(ada, 'people-changes');
     expect(await cli('history', 'checkout')).toMatch(
-      /ben@example.com changed it.*\n +enabled: true -> false/,
+      /ben \(ben@example.com\) changed it.*\n +enabled: true -> false/,
     );
     const [, paused] = JSON.parse(await cli('history', 'checkout', '--json')) as ChangeResource[];
     await cli('history', 'restore', 'checkout', paused!.id);

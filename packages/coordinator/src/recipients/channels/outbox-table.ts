@@ -12,7 +12,7 @@ const UNFLUSHED_IF_STAGED = `case when channel = '${SELF_CHECK_CHANNEL}' then ${
 
 /** What the router has decided about a message. Later changes of the routing do not change it. */
 export interface OwedRecord {
-  /** How its reader is paged. Null if it is no page: for a program, a client, or a chat beside channels that wake people. */
+  /** How its reader is paged. Null if it is no page: for a client, or for a chat or a webhook beside channels that wake people. */
   readonly to: Inbox['kind'] | null;
   /** By the keys of the message. */
   readonly alerts: Readonly<Record<string, OwedAlert>>;
