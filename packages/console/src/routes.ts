@@ -76,7 +76,7 @@ export function titleOf({ page, id }: Route): string {
   return id === '' || page === 'login' || UUID.test(id) ? title : `${title} ${id}`;
 }
 
-export const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
+const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
 /** A malformed path segment matches nothing. */
 function decoded(part: string): string {
