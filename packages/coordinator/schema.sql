@@ -508,6 +508,7 @@ begin
     return called;
   end if;
   return case
+    when noun = 'region' then (select name from region_name where region = target)
     when noun = 'channel' then (select definition ->> 'name' from channel where id = target)
     when noun in ('rotation', 'override') then (select definition ->> 'name' from rotation where id = target)
     when noun = 'source' then (select definition ->> 'name' from source where id = target)

@@ -16,6 +16,7 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { DESKTOP, PHONE, review } from '../support/review-page.ts';
+import { confirmReview } from '../support/review.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 import { ON_TRIGGER } from '../support/triggered-outages.ts';
@@ -137,6 +138,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await form.getByLabel('Role').selectOption('Editor');
     await form.getByLabel('For').selectOption('Payments');
     await press(ada, 'Save roles');
+    await confirmReview(ada);
     await shows(ada, 'Editor of Payments');
     await review(ada, 'people-manage');
 

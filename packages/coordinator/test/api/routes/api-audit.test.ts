@@ -98,6 +98,9 @@ test('a deployment has its version, and a new region its name', async () => {
     { target: 'billing', details: expect.arrayContaining(['Version: 2.4.1']) },
   ]);
   expect(await search('Region added')).toMatchObject([{ target: 'sa' }]);
+  await send('PATCH', 'regions/sa', { name: 'São Paulo' });
+  await send('PUT', 'regions/sa/location', { latitude: -23, longitude: -46 });
+  expect(await search('region location são')).toMatchObject([{ target: 'São Paulo' }]);
 });
 
 test('entries of an earlier release are named from what is still stored', async () => {
