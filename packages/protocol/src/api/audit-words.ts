@@ -113,6 +113,7 @@ function describeAction({ action, before, detail }: AuditResource): string {
 function describeTarget({ action, subject, subjectName, detail }: AuditResource): string {
   if (SINGLE.test(action)) return '';
   if (action === 'keyring.published') return `version ${subject}`;
+  if (action === 'log.unblocked') return `at entry ${subject}`;
   const name = subjectName === undefined || subjectName === '' ? subject : subjectName;
   return action === 'team.moved' ? `${String(detail['kind']).replace('_', ' ')} ${name}` : name;
 }
