@@ -30,7 +30,7 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { actorOf } from '../../http/caller.ts';
 import { NOT_REHEARSED } from '../../http/act-review.ts';
-import { reviewAgentRevocation } from '../../../fleet/enrolment/review-revocation.ts';
+import { reviewAgentRevocation } from '../../../fleet/regions/review-revocation.ts';
 
 const Path = Strict({ agent: Slug });
 /** The clock skew allowed in a renewal request. */

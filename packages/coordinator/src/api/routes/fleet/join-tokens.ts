@@ -22,7 +22,7 @@ import { endpoints, type Endpoints } from '../../http/endpoints.ts';
 import { ListQuery, pageOfList } from '../../http/pagination.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { NOT_REHEARSED } from '../../http/act-review.ts';
-import { reviewTokenRevocation } from '../../../fleet/enrolment/review-revocation.ts';
+import { reviewTokenRevocation } from '../../../fleet/regions/review-revocation.ts';
 
 const Path = Strict({ id: JoinTokenId });
 

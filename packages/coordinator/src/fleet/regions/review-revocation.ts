@@ -11,12 +11,12 @@ import {
 import { found } from '../../platform/runtime/input-errors.ts';
 import { selectAliveAgents } from '../../platform/store/agents.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { describeMonitors, findEffects } from '../regions/effects.ts';
-import { selectAlikeMonitors } from '../regions/regions-table.ts';
-import { describeLogWithout, type WitnessDeps } from '../regions/witness-margin.ts';
-import { refuseRevocation } from './join-request.ts';
-import { selectJoinToken } from './join-tokens-table.ts';
-import { listSlots, requirePermanent } from './slots.ts';
+import { describeMonitors, findEffects } from './effects.ts';
+import { selectAlikeMonitors } from './regions-table.ts';
+import { describeLogWithout, type WitnessDeps } from './witness-margin.ts';
+import { refuseRevocation } from '../enrolment/join-request.ts';
+import { selectJoinToken } from '../enrolment/join-tokens-table.ts';
+import { listSlots, requirePermanent } from '../enrolment/slots.ts';
 
 interface Deps {
   readonly database: Queryable;
