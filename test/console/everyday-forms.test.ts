@@ -66,7 +66,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await review(page, 'forms-channel');
     await field('URL').fill(`http://127.0.0.1:${port}/hook`);
     await press('Add channel');
-    const line = page.getByRole('region', { name: 'ops-slack' });
+    const line = page.getByRole('region', { name: 'Ops Slack' });
     await line.getByText('Slack', { exact: true }).waitFor();
     await line.getByText(/^Delivered/).waitFor();
     expect(received).toEqual(['/hook']);
@@ -129,7 +129,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await unfold(page, 'Group, labels');
     await field('Group').fill('Payments');
     await field('Notify').selectOption('own');
-    await field('Recipients').fill('ops-slack');
+    await field('Recipients').fill('Ops Slack');
     for (const title of ['Headers', 'Retries', 'Slow threshold', 'TLS', 'Reminders'])
       await unfold(page, title);
     await field('Retries').fill('3');
@@ -186,7 +186,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await rule.getByLabel('Groups').pressSequentially('Payments\nWeb');
     await rule.getByRole('button', { name: 'Add step' }).click();
     await shows('Rule 1: Pick who is notified');
-    await rule.getByLabel('Escalate to').fill('ops-slack');
+    await rule.getByLabel('Escalate to').fill('Ops Slack');
     await field('If the monitor').selectOption('Refunds');
     await shows('after 10 min, unless acknowledged');
     await unfold(page, 'Grouping and quiet hours');
@@ -194,9 +194,9 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await review(page, 'forms-routing');
     await press('Save routing rules');
     await shows('Routing rules saved.');
-    await shows('after 10m: ops-slack');
+    await shows('after 10m: Ops Slack');
     await expectInFirstScreen(page, [
-      page.getByRole('region', { name: 'ops-slack' }),
+      page.getByRole('region', { name: 'Ops Slack' }),
       page.getByText('All other alerts → mail'),
     ]);
     await review(page, 'forms-channels');
@@ -326,9 +326,9 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
       page.getByRole('button', { name: 'mail', exact: true }),
     ]);
     await review(page, 'forms-failing-channel');
-    await press('ops-slack');
+    await press('Ops Slack');
     await page
-      .getByRole('region', { name: 'ops-slack' })
+      .getByRole('region', { name: 'Ops Slack' })
       .getByText(/^Till is down/)
       .first()
       .waitFor();
