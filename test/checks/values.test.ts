@@ -107,7 +107,7 @@ test.concurrent('a rolling deployment that serves two versions is one message', 
   const values = {
     build: watched('json($.build)'),
     depth: 'json($.queue.depth)',
-    disk: { from: 'json($.disk)', unit: 'bytes' },
+    disk: { from: 'json($.disk)', unit: 'bytes', below: 50e9 },
   };
   await watch('shop', { url, values, labels: { service: 'shop' } });
   await untilSteady('shop', '1.9');
@@ -257,6 +257,7 @@ test.skipIf(because('there is no chromium here', chromium === null))(
     await page.getByLabel(/^depth by region over time/).waitFor({ timeout: 180_000 });
     await page.getByRole('heading', { name: 'disk' }).waitFor();
     await page.getByText(/^disk: 41.8 GB from/).waitFor();
+    await page.locator('.chart-mark.limit').getByText('must stay below 50 GB').waitFor();
     await review(page, 'monitor-values');
   },
 );

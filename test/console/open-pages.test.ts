@@ -101,7 +101,7 @@ test('a channel, a source and a region keep their names', async ({ skip }) => {
     receivers: [{ channel: 'webhook', channelName: 'Дежурные' }],
   });
   await visit(page, `/incidents/${data[0]!.id}`);
-  await page.getByText('Дежурные').first().waitFor();
+  await page.getByText('Дежурные').filter({ visible: true }).first().waitFor();
 
   await visit(page, '/sources');
   await press('Add source');
