@@ -271,6 +271,7 @@ export {
   routingInputParser,
   writtenRouting,
 } from './resources/routing.ts';
+export { sendReviewed } from './api/ask-first.ts';
 export { isTurnLength, parseTurn } from './api/turn.ts';
 export {
   GAPS_HEADER,

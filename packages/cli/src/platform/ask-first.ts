@@ -1,5 +1,5 @@
 /** A connection for commands that take something away, or can change who is notified. */
-import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError, isTrustMonitorError, sendReviewed } from '@trustmonitor/protocol';
 import type { Context } from '@trustmonitor/cli-base/context';
 import { isConfirmed, isInteractive } from './input/confirm.ts';
 import { printable } from '@trustmonitor/cli-base/output/printable';
@@ -20,24 +20,28 @@ export async function connectToChange(
 function askingFirst(send: Transport, terminal: Terminal): Transport {
   const warn = (text: string) =>
     terminal.say(terminal.paintStderr('yellow', printable(`Warning: ${text}`)));
-  return async (request) => {
+  return (request) => {
     const asksFirst = isInteractive(terminal) && request.query?.['dryRun'] === undefined;
-    try {
-      return await send({ ...request, onGaps: warn, asksFirst });
-    } catch (error) {
-      if (!isTrustMonitorError(error)) throw error;
-      const review = error.code === 'gap.opened' ? describeGaps(error) : error.review;
-      if (review === undefined) throw error;
-      terminal.say('After this change:');
-      for (const sentence of review.consequences) terminal.say(printable(`  ${sentence}`));
-      if (await isConfirmed(terminal, printable(review.question)))
-        return send({ ...request, confirmsGaps: true });
-      throw new TrustMonitorError(error.code, 'nothing was changed');
-    }
+    return sendReviewed({
+      request: () => send({ ...request, onGaps: warn, asksFirst }),
+      findReview: (error) => {
+        if (!isTrustMonitorError(error)) return undefined;
+        return error.code === 'gap.opened' ? describeGaps(error) : error.review;
+      },
+      agree: async ({ question, consequences }, error) => {
+        terminal.say('After this change:');
+        for (const sentence of consequences) terminal.say(printable(`  ${sentence}`));
+        if (await isConfirmed(terminal, printable(question))) return;
+        const code = isTrustMonitorError(error, 'gap.opened') ? 'gap.opened' : 'review.required';
+        throw new TrustMonitorError(code, 'nothing was changed');
+      },
+      confirm: () => send({ ...request, confirmsGaps: true }),
+    });
   };
 }
 
 const describeGaps = ({ fields }: TrustMonitorError) => ({
   question: 'Make the change anyway?',
+  action: 'Change anyway',
   consequences: fields.map(({ detail }) => `${detail}.`),
 });

@@ -64,6 +64,43 @@ test('the end of a silence names only the alerts that nothing else holds', async
   expect(script).toMatchObject({ code: 0, stderr: '' });
 });
 
+test('a yes does not count for a cost that arose while the question was open', async () => {
+  await network.watch('late');
+  const until = new Date(Date.now() + HOUR_MS).toISOString();
+  const body = { match: { monitors: ['late'] }, until, reason: 'Move' };
+  const { id } = await callOk<SilenceResource>(api, 'POST', '/v1/silences', body);
+  const stdin = Object.assign(new PassThrough(), { isTTY: true });
+  using _input = vi.spyOn(process, 'stdin', 'get').mockReturnValue(stdin as never);
+  using prompt = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const countQuestions = () =>
+    prompt.mock.calls.filter(([text]) => String(text).includes('Move')).length;
+
+  const run = tm(['silences', 'delete', id], { env, stdoutIsTerminal: true });
+  await expect.poll(countQuestions).toBe(1);
+  await network.trigger(['late'], 'down');
+  stdin.write('y\n');
+  await expect.poll(countQuestions).toBe(2);
+  stdin.write('n\n');
+  expect((await run).stderr).toMatch(/Nobody is paged now[^]*have changed[^]*\(late is down\)/);
+  expect(await api.get(`/v1/silences/${id}`)).toMatchObject({ state: 'active' });
+});
+
+test('a token that is in use is revoked after one question', async () => {
+  const { id, token } = await callOk<CreatedToken>(api, 'POST', '/v1/tokens', {
+    name: 'busy',
+    scopes: ['read'],
+  });
+  await api.as(token).get('/v1/monitors');
+  const { code, stderr } = await answering('y', `tokens delete ${id}`);
+  expect([code, stderr]).toEqual([0, expect.stringContaining('used within the last hour')]);
+});
+
+test('a change of roles says that it ends an invitation', async () => {
+  await callOk(api, 'POST', '/v1/users', { email: 'bo@example.com', roles: [{ role: 'viewer' }] });
+  const { stderr } = await answering('n', 'users edit bo@example.com --role editor');
+  expect(stderr).toContain('Their invitation stops working');
+});
+
 test('a deletion names what else a channel carries, and who is then not notified', async () => {
   const { id } = smtp.channel;
   const page = { title: 'Shop', groups: [{ name: 'All', select: {} }], updates: { channel: id } };

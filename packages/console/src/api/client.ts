@@ -15,6 +15,7 @@ import {
   REFUSE_LOSSES,
   type Problem,
   ASK_FIRST,
+  sendReviewed,
   type ActReview,
 } from '@trustmonitor/protocol';
 import { refusalWords } from '../model/field-words.ts';
@@ -70,23 +71,22 @@ export async function send(
   sent: RequestOptions = {},
 ): Promise<Response> {
   if (method === 'GET') return sendOnce(method, path, sent);
-  try {
-    return await sendOnce(method, path, {
-      ...sent,
-      headers: { prefer: ASK_FIRST, ...sent.headers },
-    });
-  } catch (error) {
-    if (!(error instanceof ApiProblem)) throw error;
-    const review = error.code === 'gap.opened' ? describeGaps(error) : error.review;
-    if (review === undefined) throw error;
-    if (await askAbout(review))
-      return sendOnce(method, path, {
-        ...sent,
-        headers: { ...sent.headers, prefer: CONFIRM_GAPS },
-      });
-    // A form that stays open says why.
-    throw new (error.review ? Declined : Error)('Nothing was changed.', { cause: error });
-  }
+  const sendWith = (headers: Readonly<Record<string, string>>) =>
+    sendOnce(method, path, { ...sent, headers });
+  return sendReviewed({
+    request: () => sendWith({ prefer: ASK_FIRST, ...sent.headers }),
+    findReview: (error) => {
+      if (!(error instanceof ApiProblem)) return undefined;
+      return error.code === 'gap.opened' ? describeGaps(error) : error.review;
+    },
+    agree: async (review, cause) => {
+      if (await askAbout(review)) return;
+      // A form that stays open says why.
+      const isAct = cause instanceof ApiProblem && cause.review !== undefined;
+      throw new (isAct ? Declined : Error)('Nothing was changed.', { cause });
+    },
+    confirm: () => sendWith({ ...sent.headers, prefer: CONFIRM_GAPS }),
+  });
 }
 
 const describeGaps = ({ fields }: ApiProblem): ActReview => ({

@@ -1,5 +1,12 @@
 /** What a change of roles, the removal of a person, or the revocation of a token takes away. */
-import { ago, plural, type ActReview, type RoleGrant, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  HOUR_MS,
+  ago,
+  plural,
+  type ActReview,
+  type RoleGrant,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import {
@@ -27,6 +34,9 @@ export async function reviewRoles(
   const user = await requireManaged(database, named, by);
   return describeAct('Change', 'roles', `of ${user.email ?? user.name}`, [
     `They change from ${nameRoles(user.roles)} to ${nameRoles(roles)}.`,
+    user.kind === 'account' &&
+      user.lastSeenAt === null &&
+      'Their invitation stops working, so they need a new one.',
     ...(await describeLosses(database, user, roles)),
   ]);
 }
@@ -50,12 +60,17 @@ export async function reviewTokenRevocation(
   const { length: sessions } = await selectSessions(database, id);
   return describeAct('Revoke', 'token', name, [
     'Programs that use it are refused from their next request.',
-    lastUsedAt === null
-      ? 'It was never used.'
-      : `It was last used ${ago(lastUsedAt.toISOString(), clock())}.`,
+    describeLastUse(lastUsedAt, clock()),
     sessions > 0 && `This ends ${plural(sessions, 'session')} that signed in with it.`,
     id === caller.id && 'You are using it now, so you lose access too.',
   ]);
+}
+
+/** Without seconds or minutes, because a review that changes while it is read is asked again. */
+function describeLastUse(at: Date | null, nowMs: number): string {
+  if (at === null) return 'It was never used.';
+  if (nowMs - at.getTime() < HOUR_MS) return 'It was used within the last hour.';
+  return `It was last used ${ago(at.toISOString(), nowMs)}.`;
 }
 
 /** `roles`: those that the person keeps. */

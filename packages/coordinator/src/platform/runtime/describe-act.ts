@@ -2,7 +2,7 @@
 import { plural, type ActReview, IMPORT_OWNER } from '@trustmonitor/protocol';
 import { listSome } from './text.ts';
 
-/** Sentences, and `false` for each that does not apply. */
+/** Sentences, and `false` for each that does not apply. A person is asked again if one changes, so none may count seconds. */
 export type Consequences = readonly (string | false)[];
 
 /** `Revoke agent eu-1?` with the button `Revoke agent`. `name` is null where there is only one. */
