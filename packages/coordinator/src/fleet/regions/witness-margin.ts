@@ -33,10 +33,21 @@ export function describeLogWithout(agent: string, deps: WitnessDeps): string | n
   if (blockedBy.recoverable)
     return `Evidence waits until these witnesses are back: ${blockedBy.lost.join(', ')}.`;
   const until = 'until you run "trustmonitor log unblock" with the root key';
-  return blockedBy.keepsRootFile === true
-    ? `Evidence waits ${until}. Do that within three days.`
-    : `No evidence is issued ${until}. Your readers then need a new root file.`;
+  if (blockedBy.keepsRootFile === true)
+    return `Evidence waits ${until}. Do that within three days.`;
+  const loss = `No evidence is issued ${until}. Your readers then need a new root file.`;
+  const { hasRootKey } = circumstances;
+  const today = measureWitnesses([ring.policy], ring, isAlive, { hasRootKey });
+  return isSparedByVouching(today, hasRootKey)
+    ? `${loss} To avoid that, run "trustmonitor keys vouch" first: the majority still counts the revoked ${today.revoked.join(', ')}.`
+    : loss;
 }
+
+/** Vouching drops the revoked witnesses. Three that are left can lose one, and two can with the tiebreaker. */
+export const isSparedByVouching = (
+  { alive, revoked, blockedBy }: WitnessesResource,
+  hasRootKey: boolean,
+): boolean => blockedBy === null && revoked.length > 0 && alive.length >= (hasRootKey ? 2 : 3);
 
 /** `policies`: all that the next checkpoint must meet, the newest first. */
 export function measureWitnesses(

@@ -9,7 +9,7 @@ import {
 } from '../../../../evidence/test/fixture/history.ts';
 import { AGENTS, ROOT, T0 } from '../../../../evidence/test/fixture/network.ts';
 import { ENROLMENT } from '../../../../evidence/test/fixture/world.ts';
-import { measureWitnesses } from '../../../src/fleet/regions/witness-margin.ts';
+import { isSparedByVouching, measureWitnesses } from '../../../src/fleet/regions/witness-margin.ts';
 
 const added = GHOSTS.map(({ agent }) => agent);
 
@@ -54,4 +54,17 @@ test('revoked witnesses of an earlier key ring block the log, although all of to
     revoked: [],
     blockedBy: { revoked: added, earlier: true, recoverable: false },
   });
+});
+
+test('vouching is advised exactly when it lets the log lose another witness', () => {
+  const world = growNetwork();
+  const measure = (without?: string) =>
+    measureWitnesses([world.ring.policy!], world.ring, () => true, without ? { without } : {});
+  expect(isSparedByVouching(measure(), false)).toBe(false);
+  const revocation = { logSize: world.leaves.length, nowMs: T0 };
+  world.publish(revokeAgent(world.ring, added.slice(1), revocation), ENROLMENT, OPENED);
+  expect(measure(added[0]).blockedBy).toMatchObject({ recoverable: false });
+  expect(isSparedByVouching(measure(), false)).toBe(true);
+  vouch(world, T0);
+  expect(measure(added[0]).blockedBy).toBeNull();
 });
