@@ -216,8 +216,8 @@ describe('every day in the console', async () => {
     await page.getByText(/^\d+ checks pass$/).click();
     await shows('PostgreSQL');
     await review(page, 'views-diagnostics');
-    await visit(page, '/audit?q=monitor+changed');
-    await shows('Monitor changed');
+    await visit(page, '/audit?q=monitor+paused');
+    await shows('Monitor paused');
     await review(page, 'views-audit');
   });
 

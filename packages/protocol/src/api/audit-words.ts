@@ -3,6 +3,7 @@ import { normalizeText } from '../values/normalize.ts';
 import { listAuditDetails } from './audit-details.ts';
 import type { AuditResource } from './audit.ts';
 import { formatCsvTime, type CsvColumns } from './csv.ts';
+import type { FieldChange } from './plan.ts';
 
 export interface AuditWords {
   /** `Ana (ana@example.com)`, `token ci #3f2a9c` or `TrustMonitor`. */
@@ -101,6 +102,9 @@ export function describeActor({ actor, actorKind, actorName, actorToken: id }: A
 
 function describeAction({ action, before, detail }: AuditResource): string {
   if (Object.hasOwn(ACTIONS, action)) return ACTIONS[action] ?? action;
+  const edit =
+    /^monitor\.(?:written|updated)$/.test(action) && before !== null ? nameEdit(detail) : null;
+  if (edit !== null) return `Monitor ${edit}`;
   const isNew = before === null && (detail['before'] ?? null) === null;
   const words = action
     .replace(/\.(?:written|updated)$/, isNew && !SINGLE.test(action) ? ' created' : ' changed')
@@ -108,6 +112,14 @@ function describeAction({ action, before, detail }: AuditResource): string {
     .replace(/^(?:warning|notice)\./, 'alert ')
     .replace(/[._]/g, ' ');
   return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
+/** The verb for an edit of one field, which is what people search for. */
+function nameEdit({ fields }: AuditResource['detail']): string | null {
+  const [only, ...others] = Array.isArray(fields) ? (fields as FieldChange[]) : [];
+  if (only === undefined || others.length > 0) return null;
+  if (only.field === 'enabled') return only.after === false ? 'paused' : 'resumed';
+  return only.field === 'name' ? 'renamed' : null;
 }
 
 function describeTarget({ action, subject, subjectName, detail }: AuditResource): string {

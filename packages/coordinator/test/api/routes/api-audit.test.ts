@@ -91,6 +91,14 @@ test('a monitor has the name that it had at the time, and an edit has both value
   expect(formatCsvTable(AUDIT_CSV, data)).toContain(",Monitor created,'=Shop,");
 });
 
+test('a pause, a resumption and a new name are found by those words', async () => {
+  await api.create('till', { enabled: false });
+  for (const edit of [{ enabled: true }, { enabled: false }, { name: 'Kasse' }])
+    await api.call('PATCH', '/v1/monitors/till', { body: edit, headers: { 'if-match': '*' } });
+  for (const verb of ['resumed', 'paused', 'renamed'])
+    expect(await search(`till ${verb}`)).toMatchObject([{ action: `Monitor ${verb}` }]);
+});
+
 test('a deployment has its version, and a new region its name', async () => {
   await send('POST', 'deployments', { service: 'billing', version: '2.4.1' });
   await send('POST', 'regions', { region: 'sa' });
