@@ -8,6 +8,7 @@ import { testNetwork } from '../../packages/coordinator/test/support/network.ts'
 import { joined } from '../../packages/coordinator/test/support/people.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { review } from '../support/review-page.ts';
+import { confirmReview } from '../support/review.ts';
 import { openConsole } from './support/signed-in.ts';
 import { visit } from './support/visit.ts';
 
@@ -81,6 +82,73 @@ test('a pasted list survives a look at another page, and is not stored', async (
   await page.goBack();
   expect(await list.inputValue()).toBe('https://shop.example/ hunter2');
   expect(await page.evaluate('JSON.stringify(sessionStorage)')).not.toContain('hunter2');
+});
+
+test('an invitation and a new token survive a look at another page', async ({ skip }) => {
+  const { page } = await openConsole(skip, url, { token });
+  for (const [path, label] of [
+    ['/people', 'Email'],
+    ['/settings', 'Name'],
+  ] as const) {
+    await page.goto(path);
+    const field = page.getByLabel(label, { exact: true });
+    await field.fill('ci@example.com');
+    await page.getByRole('link', { name: 'Regions', exact: true }).click();
+    await field.waitFor({ state: 'detached' });
+    await page.goBack();
+    expect(await field.inputValue()).toBe('ci@example.com');
+  }
+});
+
+test('the editor says why it cannot save, where a phone shows it', async ({ skip }) => {
+  await network.watch('till');
+  const eve = await joined(api, 'eve@example.com', { role: 'editor' });
+  const { page, button } = await openConsole(skip, url, { cookie: eve.cookie });
+  const becomes = (role: string) =>
+    send('PUT', '/v1/users/eve@example.com/roles', { roles: [{ role }] });
+  const [name, save] = [page.getByLabel('Name', { exact: true }), button('Save changes')];
+  await page.goto('/monitors/till/edit');
+  await name.fill('Kasse');
+  await becomes('viewer');
+  await page.getByText('Your role cannot change this monitor.').waitFor();
+  expect(await save.isDisabled()).toBe(true);
+  await becomes('editor');
+  await send('DELETE', '/v1/monitors/till');
+  await page.getByText('This monitor was deleted').waitFor();
+  expect(await save.isDisabled()).toBe(true);
+  await review(page, 'editor-deleted');
+
+  await send('POST', '/v1/deleted-monitors/restore', { ids: ['till'] });
+  await send('POST', '/v1/bulk', { ids: ['till'], action: 'move', group: 'Shop' });
+  await page.setViewportSize({ width: 375, height: 600 });
+  await name.scrollIntoViewIfNeeded();
+  await save.click();
+  const refusal = page.getByRole('alert').filter({ hasText: 'Someone has changed' });
+  await refusal.waitFor();
+  await expect.poll(async () => (await refusal.boundingBox())!.y).toBeLessThan(560);
+  expect(await name.inputValue()).toBe('Kasse');
+});
+
+test('a deletion asks again if it has come to cost more, and its Undo waits', async ({ skip }) => {
+  const ids = ['a', 'b', 'c', 'd', 'e', 'f'].map((letter) => `lab-${letter}`);
+  for (const id of ids) await api.create(id, { enabled: false, group: 'Lab' });
+  const { page, button, press } = await openConsole(skip, url, { token });
+  await page.clock.install();
+  await page.goto('/');
+  await page.getByLabel('Select all in Lab').check();
+  await press('Delete');
+  await page.getByRole('alertdialog').waitFor();
+  const groups = [{ name: 'Lab', select: { monitors: ['lab-a'] } }];
+  await send('PUT', '/v1/status-pages/lab', { title: 'Lab', groups });
+  expect(await confirmReview(page)).not.toContain('status page');
+  await page.getByText('The consequences have changed').waitFor();
+  await review(page, 'review-changed');
+  expect(await confirmReview(page)).toContain('The status page lab no longer shows lab-a');
+
+  await button('Undo').waitFor();
+  await page.clock.fastForward(20_000);
+  await press('Undo');
+  await page.getByText('Restored 6 monitors.').waitFor();
 });
 
 test('a channel, a source and a region keep their names', async ({ skip }) => {

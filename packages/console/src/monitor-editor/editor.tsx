@@ -33,6 +33,7 @@ import { paths } from '../routes.ts';
 import { PublicPlaces } from '../status-pages/public-places.tsx';
 import { WhoIsPaged } from './channels.tsx';
 import { EditorForm } from './form.tsx';
+import { SaveButton } from './save-button.tsx';
 import { selectableOf } from './selectable.ts';
 import { ResponseFields } from './values.tsx';
 import { VIEWS, useWritten, type Format } from './use-written.ts';
@@ -209,9 +210,7 @@ function Editor(props: EditorProps) {
       <ErrorMessage error={act.error} />
       {!isBlank && <PublicPlaces monitor={selectableOf(id, written)} isUnsaved />}
       <div className="actions editor-actions">
-        <button type="submit" className="primary" disabled={act.isBusy || isBroken}>
-          {id === null ? 'Create monitor' : 'Save changes'}
-        </button>
+        <SaveButton id={id} isDisabled={act.isBusy || isBroken} />
         <button
           type="button"
           disabled={checking.isRunning || isBroken || isBlank || isUnprobed(draft.type)}

@@ -61,9 +61,13 @@ export function keepFocus({ detail: pointerClicks }: MouseEvent): void {
   }, ACTION_PATIENCE_MS);
 }
 
-/** Goes to the field that the server has refused. */
+/** Goes to the field that the server has refused, or else shows the message, which a long form may have off screen. */
 export function focusFault(form: Element): void {
+  let shown: HTMLElement | undefined;
   whenShown(() => {
+    const message = visible('[role="alert"]', form).at(-1);
+    if (message !== shown) message?.scrollIntoView({ block: 'nearest' });
+    shown = message;
     const [field] = visible('[aria-invalid="true"]', form);
     field?.focus();
     return field !== undefined;

@@ -5,11 +5,14 @@ import { toast, showError } from '../model/toast.ts';
 
 /** Long enough to read it and undo. */
 const SHOWN_MS = 9_000;
+const MAX_GLANCED = 5;
 
 export function Notices() {
   const shown = useSyncExternalStore(toast.subscribe, toast.get);
   useEffect(() => {
     if (shown === null || shown.isFault) return;
+    // A list of monitors takes longer to check than the timer allows.
+    if (shown.undo !== null && shown.outcomes.length > MAX_GLANCED) return;
     if (shown.outcomes.some(({ needsReading }) => needsReading)) return;
     const timer = window.setTimeout(() => toast.set(null), SHOWN_MS);
     return () => window.clearTimeout(timer);

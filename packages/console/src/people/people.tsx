@@ -6,6 +6,7 @@ import { useResource } from '../api/resource.ts';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
 import { useMay, useSession } from '../session.tsx';
 import { Person, ShownLink } from './person.tsx';
 import { GrantFields, roleHint } from './roles.tsx';
@@ -45,15 +46,13 @@ interface InviteProps {
 
 function Invite({ teams, onInvited }: InviteProps) {
   const team = useMay('admin') ? undefined : teams[0]?.id;
-  const [email, setEmail] = useState('');
-  const [grant, setGrant] = useState<RoleGrant>({
-    role: 'responder',
-    ...(team !== undefined && { team }),
-  });
+  const first: RoleGrant = { role: 'responder', ...(team !== undefined && { team }) };
+  const form = useUnsaved('invitation', { email: '', grant: first });
+  const { email, grant } = form.values;
   const [link, setLink] = useState<UserLink | null>(null);
   const submit = async (): Promise<void> => {
     setLink(await write('POST', '/v1/users', { email, roles: [grant] }));
-    setEmail('');
+    form.change({ email: '' });
     onInvited();
   };
   return (
@@ -66,10 +65,9 @@ function Invite({ teams, onInvited }: InviteProps) {
           placeholder="ada@example.com"
           required
           autoFocus
-          value={email}
-          onValue={setEmail}
+          {...form.field('email')}
         />
-        <GrantFields value={grant} onValue={setGrant} teams={teams} />
+        <GrantFields {...form.field('grant')} teams={teams} />
         <Submit>Invite</Submit>
       </ActionForm>
       <p className="muted role-hint">{roleHint(grant.role)}</p>

@@ -8,6 +8,7 @@ import { ActionButton } from '../parts/act.tsx';
 import { Copyable, LoadState, Section } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { serverNow } from '../model/server-time.ts';
 import { useMay } from '../session.tsx';
@@ -111,15 +112,20 @@ const LIFETIMES = [
   ['365', 'a year'],
 ] as const;
 
+const NEW_TOKEN: { name: string; kind: Kind; days: (typeof LIFETIMES)[number][0] } = {
+  name: '',
+  kind: 'read',
+  days: '90',
+};
+
 interface NewTokenProps {
   readonly tokens: readonly TokenResource[];
   readonly onCreated: () => void;
 }
 
 function NewToken({ tokens, onCreated }: NewTokenProps) {
-  const [name, setName] = useState('');
-  const [kind, setKind] = useState<Kind>('read');
-  const [days, setDays] = useState<(typeof LIFETIMES)[number][0]>('90');
+  const form = useUnsaved('new token', NEW_TOKEN);
+  const { name, kind, days } = form.values;
   const [made, setMade] = useState<CreatedToken | null>(null);
   const hasEnded = tokens.some(({ id, state }) => id === made?.id && state !== 'active');
   const submit = async (): Promise<void> => {
@@ -127,15 +133,15 @@ function NewToken({ tokens, onCreated }: NewTokenProps) {
       days === '' ? null : new Date(serverNow() + Number(days) * DAY_MS).toISOString();
     const input = { name, scopes: SCOPES[kind], expiresAt };
     setMade(await write('POST', '/v1/tokens', input));
-    setName('');
+    form.change({ name: '' });
     onCreated();
   };
   return (
     <>
       <ActionForm className="form-row" work={submit} hasErrorBelow>
-        <Field label="Name" value={name} onValue={setName} required placeholder="ci" />
-        <Select label="Permissions" value={kind} options={KINDS} onValue={setKind} />
-        <Select label="Expires" value={days} options={LIFETIMES} onValue={setDays} />
+        <Field label="Name" {...form.field('name')} required placeholder="ci" />
+        <Select label="Permissions" options={KINDS} {...form.field('kind')} />
+        <Select label="Expires" options={LIFETIMES} {...form.field('days')} />
         <Submit className="">Create token</Submit>
       </ActionForm>
       {made !== null && !hasEnded && (
