@@ -93,7 +93,10 @@ async function comeBack(agent: string, owed: Owed[], forgets = false): Promise<W
   const quorum = { kind: 'witness', name: agent, key } as const;
   const policy = { logs: [logKey], witnesses: [{ name: agent, key }], quorum };
   const witnesses = [{ agent, name: agent, key }];
-  const witnessSet = witnessSetOf({ origin: ORIGIN, logKey, policy, witnesses, others: [] }, []);
+  const witnessSet = witnessSetOf(
+    { origin: ORIGIN, logKey, policy, witnesses, others: [], tiebreaker: null },
+    [],
+  );
   const transparency = { signer: logSigner, witnessSet: () => Promise.resolve(witnessSet) };
   const deps = {
     calm: new Calm(),

@@ -158,7 +158,14 @@ test('one good public witness meets the quorum despite misbehaving ones', async 
   const quorum: QuorumNode = { kind: 'witness', name: 'good', key: good.key };
   const others = witnesses.map(({ name, key }): { name: string; key: NoteKey } => ({ name, key }));
   const policy = { logs: [logKey], witnesses: others, quorum };
-  const identity: LogIdentity = { origin: ORIGIN, logKey, policy, witnesses: [], others };
+  const identity: LogIdentity = {
+    origin: ORIGIN,
+    logKey,
+    policy,
+    witnesses: [],
+    others,
+    tiebreaker: null,
+  };
   const lines: { msg: string; witness?: string }[] = [];
   const log = pino(
     { level: 'warn' },
@@ -247,6 +254,7 @@ async function startBesideAgent(answer: (request: WitnessRequest, size: number) 
     policy,
     witnesses: [witness],
     others: [],
+    tiebreaker: null,
   };
   const lines: { msg: string; reason?: string }[] = [];
   const log = pino(
