@@ -294,7 +294,7 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     `${SHOP}channels:\n  - id: ops\n    type: slack\n    url: hooks.slack.com/T0\n    routingKey: abc\n`,
     [
       'm.yaml:8:10 channels[0].url: must start with http:// or https://',
-      'm.yaml:9:5 channels[0].routingKey: is not a known field; known here: client, id, lastResort, mention, only, timezone, type, url, wording',
+      'm.yaml:9:5 channels[0].routingKey: is not a known field; known here: client, id, lastResort, mention, name, only, timezone, type, url, wording',
     ],
   ],
   [

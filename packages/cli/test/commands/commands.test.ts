@@ -46,7 +46,7 @@ test.each([
   ['create channel ops', 'Did you mean channels add?'],
   ['ack latest', 'Did you mean alerts ack?'],
   ['monitors lst', 'Did you mean list?'],
-  ['monitors shop', 'list, show, add, edit, delete, pause, resume'],
+  ['monitors shop', 'list, show, add, edit, delete, deleted, restore, pause, resume'],
   ['channels rm ops', 'Did you mean delete?'],
   ['tokens delet ci', 'Did you mean delete?'],
   ['agents function lamda', 'Did you mean lambda?'],
