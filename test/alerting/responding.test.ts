@@ -146,6 +146,9 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     await button('Remove override').click();
     await confirmReview(page);
     await button('Remove override').waitFor({ state: 'detached' });
+    // The browser logs the review, which is asked for before and after the answer.
+    const logged = expect.stringMatching(/status of 409 .*\/overrides\//);
+    expect(errors.splice(0)).toEqual([logged, logged]);
   });
 
   test('a link opens the form of an override, with the focus', async () => {
