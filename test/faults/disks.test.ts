@@ -41,7 +41,7 @@ function heard(text: RegExp, limitMs = promisedMs(120_000)): Promise<string> {
 /** The open spool file has room for minutes of results. Without it, the next seal needs a new file. */
 async function takeSpoolRoom(agent: string): Promise<void> {
   const spool = onDisk(agent, 'spool');
-  await until('the spool file, which each seal renames', async () => {
+  await until('the spool file, which a seal may rename', async () => {
     const names = (await readdir(spool)).filter((name) => name.endsWith('.spool'));
     for (const name of names) await rename(join(spool, name), join(spool, `${name}.taken`));
     return true;

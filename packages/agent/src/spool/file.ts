@@ -8,8 +8,7 @@
  *     0000000000000041-0000000000000043-<digest of batch 43>.spool
  *
  * The name records the chain, so even a damaged file shows which numbers were used and what the
- * next batch must point to. Releases up to 0.4.0 read only files of one record and no zeros, so
- * after a rollback they continue the chain from the name.
+ * next batch must point to. The newest file's name lags, and `head-note.ts` stands in for it.
  */
 import { compress, decompress } from '@trustmonitor/bus';
 import { digestOf } from '@trustmonitor/evidence';

@@ -5,6 +5,7 @@ import type { Logger } from 'pino';
 import { syncFolder } from '../disk.ts';
 import type { Aside } from './aside.ts';
 import { decodeFile, nameFile, parseName, type ChainHead, type SpoolEntry } from './file.ts';
+import { readHeadNote } from './head-note.ts';
 
 interface FoundFile {
   readonly name: string;
@@ -23,7 +24,8 @@ export async function recoverFiles(
   log: Logger,
 ): Promise<{ files: FoundFile[]; head: ChainHead | null }> {
   await recoverDrafts(folder);
-  await recoverLastRecords(folder, damaged);
+  const noted = await readHeadNote(folder);
+  await recoverLastRecords(folder, damaged, noted);
   const names = (await readdir(folder)).toSorted();
   const files: FoundFile[] = [];
   for (const name of names) {
@@ -31,7 +33,7 @@ export async function recoverFiles(
     if (entries.length > 0) files.push({ name, entries });
   }
   // A damaged file's numbers were used, so the chain continues after them.
-  return { files, head: parseName(findNewest([...names, ...damaged.names])) };
+  return { files, head: parseName(findNewest([...names, ...damaged.names, noted])) };
 }
 
 /** A whole draft may have been published, so it gets its name. Other temporary files are removed. */
@@ -43,14 +45,18 @@ async function recoverDrafts(folder: string): Promise<void> {
   }
 }
 
-/** So may the whole records that the newest file's name does not cover yet. */
-async function recoverLastRecords(folder: string, damaged: Aside): Promise<void> {
+/** So may the whole records that the newest file's name does not cover yet, and damaged ones that were `noted`. */
+async function recoverLastRecords(folder: string, damaged: Aside, noted: string): Promise<void> {
   const names = await readdir(folder);
   const name = findNewest([...names, ...damaged.names]);
   const named = parseName(name);
   if (named === null || !names.includes(name)) return;
   const later = decodeFile(await readFile(join(folder, name))).filter(({ seq }) => seq > named.seq);
-  if (later.length > 0) await renameDurably(folder, name, nameFile(later, named.firstSeq));
+  const fullName = findNewest([
+    later.length > 0 ? nameFile(later, named.firstSeq) : name,
+    parseName(noted)?.firstSeq === named.firstSeq ? noted : name,
+  ]);
+  if (fullName !== name) await renameDurably(folder, name, fullName);
 }
 
 /** Records beyond the name are failed attempts, whose numbers were used again in the next file. */

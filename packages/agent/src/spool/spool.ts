@@ -4,7 +4,7 @@
  * The states of a batch:
  *
  *     sealed    in memory only; its number is not taken yet
- *       | record appended and synced, file renamed
+ *       | record appended and synced
  *     kept      survives kill -9 and a power cut; only now may it be published
  *       | receipt `committed`        | receipt `refused`
  *     settled   may be removed     set aside   copied to refused/, then settled
@@ -19,13 +19,13 @@
  *     the next seal
  *
  * So no number is skipped or used for two different batches. The newest file stays even when fully
- * settled, because its name is the only record of the chain head. If this folder is deleted, the
+ * settled, because it is the only durable record of the chain head. If this folder is deleted, the
  * keys must be deleted too, or the agent starts a second chain under the same key.
  *
  * A record must be synced: after a power cut, published numbers could otherwise be reused, which
  * looks like rewritten history. A file is created at its full size, so that this sync writes the
- * record's pages and leaves the file system's journal alone. Renames and removals are not synced:
- * a start repeats them.
+ * record's pages and leaves the file system's journal alone. For the same reason an append renames
+ * nothing: a file's name catches up with its records before the next file is created, or at a start.
  */
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -47,6 +47,7 @@ import {
   type SpoolEntry,
   type SpoolRecord,
 } from './file.ts';
+import { writeHeadNote } from './head-note.ts';
 import { nameDraft, recoverFiles } from './recover.ts';
 
 /** A batch that is safely on disk. */
@@ -54,6 +55,8 @@ export type KeptBatch = Pick<SpoolEntry, 'seq' | 'shard' | 'digest' | 'isRepeate
 
 interface SpoolFile {
   name: string;
+  /** The name that covers all its records. */
+  fullName: string;
   /** Without the zeros. */
   bytes: number;
   unsettled: number;
@@ -72,6 +75,8 @@ const FILE_SHARE = 1 / 16;
 /** These pass, and say nothing about the file. Waiting for any other error could block newer batches for ever. */
 const SHORTAGES = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
 const READ_AGAIN_MS = 1_000;
+
+const newFile = (name: string): SpoolFile => ({ name, fullName: name, bytes: 0, unsettled: 0 });
 
 export class Spool {
   readonly #folder: string;
@@ -165,7 +170,7 @@ export class Spool {
     const stored = await this.#readStored(name, entry);
     const message = stored && decodeMessage(entry, stored);
     if (message !== null) return message;
-    // An append may just have renamed the file.
+    // A seal may just have renamed the file.
     await this.#writing;
     if (file.name !== name) return this.read(entry);
     this.#log.error({ file: name, batch: seq }, 'spooled batch is damaged and cannot be sent');
@@ -211,10 +216,13 @@ export class Spool {
 
   async #append(file: SpoolFile, record: SpoolRecord): Promise<SpoolEntry[]> {
     const entries = record.placeAt(file.bytes);
-    const name = nameFile(entries, parseName(file.name)?.firstSeq);
     await writeSliceSynced(join(this.#folder, file.name), file.bytes, record.bytes);
-    await rename(join(this.#folder, file.name), join(this.#folder, name));
-    file.name = name;
+    const fullName = nameFile(entries, parseName(file.name)?.firstSeq);
+    await writeHeadNote(this.#folder, fullName).catch((error: unknown) => {
+      // The record is durable, and a full disk must not hold it back.
+      this.#log.debug({ err: error }, 'the head of the spool cannot be noted');
+    });
+    file.fullName = fullName;
     this.#room -= record.bytes.length;
     this.#register(file, entries);
     return entries;
@@ -228,6 +236,7 @@ export class Spool {
     const room = Math.max(0, size - record.bytes.length);
     try {
       // Only the newest file's name may lag behind its records.
+      if (this.#headFile !== null) await this.#completeName(this.#headFile);
       await syncFolder(this.#folder);
       await writeSynced(draft, record.bytes, room);
       await syncFolder(this.#folder);
@@ -237,14 +246,24 @@ export class Spool {
       throw error;
     }
     this.#room = room;
-    this.#register({ name, bytes: 0, unsettled: 0 }, entries);
+    this.#register(newFile(name), entries);
     return entries;
+  }
+
+  async #completeName(file: SpoolFile): Promise<void> {
+    if (file.name === file.fullName) return;
+    try {
+      await rename(join(this.#folder, file.name), join(this.#folder, file.fullName));
+      file.name = file.fullName;
+    } catch (error) {
+      // A file that somebody has deleted must not block newer batches.
+      if (errnoOf(error) !== 'ENOENT') throw error;
+    }
   }
 
   async #recover(damaged: Aside): Promise<void> {
     const { files, head } = await recoverFiles(this.#folder, damaged, this.#log);
-    for (const { name, entries } of files)
-      this.#register({ name, bytes: 0, unsettled: 0 }, entries);
+    for (const { name, entries } of files) this.#register(newFile(name), entries);
     this.#head = head;
     const entries = files.flatMap((file) => file.entries);
     const settledBelow = entries.reduce((most, one) => Math.max(most, one.settledBelow ?? 0), 0);
@@ -259,7 +278,7 @@ export class Spool {
     file.bytes = findEnd(entries);
     if (this.#headFile?.unsettled === 0) this.#remove(this.#headFile);
     this.#headFile = file;
-    this.#head = parseName(file.name);
+    this.#head = parseName(file.fullName);
   }
 
   #remove(file: SpoolFile): void {

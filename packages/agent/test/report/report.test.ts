@@ -68,7 +68,7 @@ describe('a batch', () => {
     const agent = await network.enrolAgent('eu-1');
     await agent.start();
     await sealFailures(3);
-    expect(await spooled(agent.dataDirectory)).toEqual([expect.stringMatching(/^0+1-0+3-/)]);
+    expect(await spooled(agent.dataDirectory)).toEqual([expect.stringMatching(/^0+1-/)]);
     await expect.poll(() => network.coordinator.beats.at(-1)?.spooledBatches).toBe(3);
 
     for (const batch of network.coordinator.batches)

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
-  mkdir,
   mkdtemp,
+  open,
   readFile,
   readdir,
   rename,
@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { pino } from 'pino';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { nameDraft } from '../../src/spool/recover.ts';
 import { encodeRecord, nameFile, type NewBatch } from '../../src/spool/file.ts';
 import { Spool } from '../../src/spool/spool.ts';
@@ -98,7 +98,7 @@ describe('a file with room', () => {
   async function threeSeals(): Promise<{ spool: Spool; path: string }> {
     const spool = await openSpool(ROOMY);
     for (const seal of [[1], [2, 3], [4]]) await spool.keep(seal.map((seq) => batch(seq)));
-    expect(await files()).toEqual([nameFile([batch(1), batch(4)])]);
+    expect(await files()).toEqual([nameFile([batch(1)])]);
     return { spool, path: join(folder, (await files())[0]!) };
   }
 
@@ -112,7 +112,7 @@ describe('a file with room', () => {
     const { spool, path } = await threeSeals();
     const { size, ino } = await stat(path);
     const [kept] = await spool.keep([batch(5, 900_000)]);
-    expect(await stat(join(folder, nameFile([batch(5)], 1)))).toMatchObject({ size, ino });
+    expect(await stat(path)).toMatchObject({ size, ino });
     const read = await (await openSpool(ROOMY)).read(kept!);
     expect(Buffer.compare(read!, batch(5, 900_000).message)).toBe(0);
   });
@@ -124,21 +124,27 @@ describe('a file with room', () => {
     expect(numbers(await openSpool(ROOMY))).toEqual([3, 4, 5]);
   });
 
-  test('can be read while it is appended to', async () => {
+  test('can be read while it is appended to and renamed', async () => {
     const { spool } = await threeSeals();
     const writing = { isDone: false };
     const readers = [1, 2, 3, 4].map(async (seq) => {
       while (!writing.isDone) expect(await spool.read(batch(seq))).toHaveLength(100);
     });
-    for (let seq = 5; seq < 60; seq += 1) await spool.keep([batch(seq)]);
+    for (let seq = 5; seq < 90; seq += 1) await spool.keep([batch(seq, 4_000)]);
     writing.isDone = true;
     await Promise.all(readers);
+    expect(await files()).toHaveLength(2);
+    expect(numbers(await openSpool(ROOMY))).toHaveLength(89);
   });
 
-  test('after a power cut keeps whole records, and frees the numbers of a torn one', async () => {
+  test.each([
+    ['missing', (note: string) => rm(note)],
+    ['empty', (note: string) => truncate(note, 0)],
+    ['damaged', async (note: string) => writeFile(note, (await readFile(note, 'utf8')).replace('4-', '9-'))],
+  ])('after a power cut keeps whole records, and frees the numbers of a torn one, if the note is %s', async (_what, cut) => {
     const { path } = await threeSeals();
     await spoil(path, 4);
-    await rename(path, join(folder, nameFile([batch(1)])));
+    await cut(join(folder, 'head'));
     const spool = await openSpool(ROOMY);
     expect([spool.head?.seq, numbers(spool), lines]).toEqual([3, [1, 2, 3], []]);
     await spool.keep([batch(4)]);
@@ -155,14 +161,38 @@ describe('a file with room', () => {
     expect(lines).toMatchObject([{ lostBatches: 4 - left.length }]);
   });
 
-  test('revives no failed append whose numbers were used again', async () => {
+  test('is believed where the note lags', async () => {
     const { spool } = await threeSeals();
-    const obstacle = join(folder, nameFile([batch(6)], 1));
-    await mkdir(obstacle);
+    const note = await readFile(join(folder, 'head'));
+    await spool.keep([batch(5)]);
+    await writeFile(join(folder, 'head'), note);
+    expect((await openSpool(ROOMY)).head?.seq).toBe(5);
+  });
+
+  test.each([
+    ['emptied', (path: string) => truncate(path, 0)],
+    ['deleted', (path: string) => rm(path)],
+  ])('frees no number if it is %s', async (_what, damage) => {
+    await damage((await threeSeals()).path);
+    expect((await openSpool(ROOMY)).head).toEqual({ seq: 4, digest: digestOf(4) });
+  });
+
+  test('blocks no later batch if it is deleted while in use', async () => {
+    const { spool, path } = await threeSeals();
+    await rm(path);
+    await expect(spool.keep([batch(5)])).rejects.toMatchObject({ code: 'data.unwritable' });
+    await spool.keep([batch(5)]);
+    expect(numbers(await openSpool(ROOMY))).toEqual([5]);
+  });
+
+  test('revives no failed append whose numbers were used again', async () => {
+    const { spool, path } = await threeSeals();
+    await using handle = await open(path);
+    using sync = vi.spyOn(Object.getPrototypeOf(handle), 'datasync');
+    sync.mockRejectedValueOnce(new Error('EIO'));
     await expect(spool.keep([batch(5), batch(6)])).rejects.toMatchObject({
       code: 'data.unwritable',
     });
-    await rm(obstacle, { recursive: true });
     await spool.keep([batch(5, 7)]);
     const again = await openSpool(ROOMY);
     expect(numbers(again)).toEqual([1, 2, 3, 4, 5]);

@@ -32,9 +32,9 @@ export interface Manifest {
   readonly database: DatabaseLayout;
 }
 
-/** In the data folder: what a start makes again, what the database holds, and other backups. */
+/** In the data folder: what a start makes again, what the database holds, other backups, and a note that may be ahead of its spool. */
 const LEFT_OUT =
-  /^(\.gitignore|postgres|backups|backup\.(stamp|members)|channels\.json|database\.state|logs|run|restoring|replaced-[^/]*|stack\.(json|lock)|server\.log|nats\/(?!port$).*)$|\.new$/;
+  /^(\.gitignore|postgres|backups|backup\.(stamp|members)|channels\.json|database\.state|logs|run|restoring|replaced-[^/]*|stack\.(json|lock)|server\.log|nats\/(?!port$).*)$|\.new$|\/spool\/head$/;
 const MAX_FILE_BYTES = 64 << 20;
 const PIECE_BYTES = 8 << 20;
 const UNPACKING = { chunkSize: 256 << 10 };
@@ -45,7 +45,7 @@ const WORTH_COMPRESSING = 0.8;
 /**
  * Files of the data folder. `note` gets a line for each that a backup cannot hold.
  *
- * A folder is listed again if a file was gone when its turn came. An agent renames its newest spool file with each batch,
+ * A folder is listed again if a file was gone when its turn came. An agent renames a spool file when it is full,
  * and a restored agent that lacked this file would use its numbers again, which forks its chain.
  */
 export async function readDataFiles(
