@@ -137,6 +137,17 @@ function optionsFor(
  * `getPeerCertificate` is stubbed. `sent-chain.ts` reads what is needed.
  */
 function startTls(options: tls.ConnectionOptions & { autoSelectFamily?: boolean }): TLSSocket {
-  const socket = tls.connect(options);
+  const socket = tls.connect(options).once('close', dropListeners);
   return Object.assign(socket, { getPeerCertificate: () => ({}) });
 }
+
+/**
+ * Node defines an accessor for each TLS socket, which V8 frees only in a full collection. Until then, the socket's
+ * listeners would keep the whole attempt and its body in memory.
+ */
+function dropListeners(this: TLSSocket): void {
+  // An unhandled error would crash the process.
+  this.removeAllListeners().on('error', ignore);
+}
+
+const ignore = (): void => undefined;
