@@ -4,12 +4,13 @@
 // @module-tag soak
 import { setTimeout as pause } from 'node:timers/promises';
 import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import pg from 'pg';
 import type { Uptime } from '@trustmonitor/protocol';
 import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { decodeFile, findEnd } from '../../packages/agent/src/spool/file.ts';
 import { Rng } from '../sim/kernel/rng.ts';
 import { isLongRun, SEED } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
@@ -289,7 +290,13 @@ async function listSpoolFiles(): Promise<string[]> {
 async function spooledBytes(): Promise<number> {
   // A file may be renamed or deleted during the scan.
   const files = await until('a whole scan', async () =>
-    Promise.all((await listSpoolFiles()).map((name) => readFile(name))),
+    Promise.all(
+      (await listSpoolFiles()).map(async (name) => ({ name, bytes: await readFile(name) })),
+    ),
   );
-  return files.reduce((sum, bytes) => sum + bytes.findLastIndex((byte) => byte !== 0), 0);
+  const sizes = files.map(({ name, bytes }) => {
+    const firstSeq = Number.parseInt(basename(name));
+    return findEnd(decodeFile(bytes).filter(({ seq }) => seq >= firstSeq));
+  });
+  return sizes.reduce((sum, size) => sum + size, 0);
 }

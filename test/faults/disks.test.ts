@@ -42,7 +42,7 @@ function heard(text: RegExp, limitMs = promisedMs(120_000)): Promise<string> {
 async function takeSpoolRoom(agent: string): Promise<void> {
   const spool = onDisk(agent, 'spool');
   await until('the spool file, which a seal may rename', async () => {
-    const names = (await readdir(spool)).filter((name) => name.endsWith('.spool'));
+    const names = (await readdir(spool)).filter((name) => /\.(spool|tmp)$/.test(name));
     for (const name of names) await rename(join(spool, name), join(spool, `${name}.taken`));
     return true;
   });

@@ -1,5 +1,5 @@
 /**
- * Format and name of a spool file. It has a record for each seal, and then zeros:
+ * Format and name of a spool file. It has a record for each seal, and then zeros or settled records of its earlier use:
  *
  *     trustmonitor-spool-1 <SHA-256 of the next line>
  *     [{"seq":41,"shard":7,"digest":"...","bytes":5120,"sha256":"..."},...]

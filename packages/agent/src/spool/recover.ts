@@ -12,10 +12,8 @@ interface FoundFile {
   readonly entries: readonly SpoolEntry[];
 }
 
+/** A new file of a release up to 0.11.0, whose rename a power cut has undone. */
 const DRAFT = /^\d+\.tmp$/;
-
-/** A new file until its first record is durable. Another attempt at the same numbers replaces it. */
-export const nameDraft = (firstSeq: number): string => `${firstSeq}.tmp`;
 
 /** The files, oldest first, and the end of the chain. */
 export async function recoverFiles(
@@ -59,7 +57,10 @@ async function recoverLastRecords(folder: string, damaged: Aside, noted: string)
   if (fullName !== name) await renameDurably(folder, name, fullName);
 }
 
-/** Records beyond the name are failed attempts, whose numbers were used again in the next file. */
+/**
+ * Records beyond the name are failed attempts, whose numbers were used again in the next file. Those before it are left
+ * from the file's earlier use.
+ */
 async function readEntries(
   folder: string,
   name: string,
@@ -69,7 +70,7 @@ async function readEntries(
   const named = parseName(name);
   if (named === null) return [];
   const bytes = await readFile(join(folder, name));
-  const entries = decodeFile(bytes).filter(({ seq }) => seq <= named.seq);
+  const entries = decodeFile(bytes).filter(({ seq }) => seq >= named.firstSeq && seq <= named.seq);
   const lostBatches = named.seq - named.firstSeq + 1 - entries.length;
   if (lostBatches > 0) log.error({ file: name, lostBatches }, 'spool file is damaged');
   if (entries.length === 0) await damaged.take(join(folder, name), name);

@@ -23,17 +23,17 @@
  * keys must be deleted too, or the agent starts a second chain under the same key.
  *
  * A record must be synced: after a power cut, published numbers could otherwise be reused, which
- * looks like rewritten history. A file is created at its full size, so that this sync writes the
+ * looks like rewritten history. A file has its full size from the start, so that this sync writes the
  * record's pages and leaves the file system's journal alone. For the same reason an append renames
  * nothing: a file's name catches up with its records before the next file is created, or at a start.
  */
-import { rename, rm } from 'node:fs/promises';
+import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { ensureFolder, unwritable } from '../data-directory.ts';
-import { readSlice, syncFolder, writeSliceSynced, writeSynced } from '../disk.ts';
+import { readSlice, writeSliceSynced } from '../disk.ts';
 import { errnoOf } from '../errors.ts';
 import { openAside, type Aside } from './aside.ts';
 import {
@@ -47,8 +47,9 @@ import {
   type SpoolEntry,
   type SpoolRecord,
 } from './file.ts';
+import { FileMaker } from './file-maker.ts';
 import { writeHeadNote } from './head-note.ts';
-import { nameDraft, recoverFiles } from './recover.ts';
+import { recoverFiles } from './recover.ts';
 
 /** A batch that is safely on disk. */
 export type KeptBatch = Pick<SpoolEntry, 'seq' | 'shard' | 'digest' | 'isRepeated'>;
@@ -57,9 +58,11 @@ interface SpoolFile {
   name: string;
   /** The name that covers all its records. */
   fullName: string;
-  /** Without the zeros. */
+  /** Up to the end of its last record. */
   bytes: number;
   unsettled: number;
+  /** False if it may hold a failed write, whose numbers are used again, or is larger than others. */
+  isReusable: boolean;
 }
 
 interface SpoolLocation {
@@ -70,24 +73,31 @@ interface SpoolLocation {
 /** Size limit of refused/ and of damaged/, as a share of the spool's. */
 const ASIDE_SHARE = 0.125;
 /** A file is removed as a whole, so it is also at most a small share of the spool. */
-const FILE_BYTES = 256 << 10;
+const FILE_BYTES = 1 << 20;
 const FILE_SHARE = 1 / 16;
 /** These pass, and say nothing about the file. Waiting for any other error could block newer batches for ever. */
 const SHORTAGES = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
 const READ_AGAIN_MS = 1_000;
 
-const newFile = (name: string): SpoolFile => ({ name, fullName: name, bytes: 0, unsettled: 0 });
+const newFile = (name: string): SpoolFile => ({
+  name,
+  fullName: name,
+  bytes: 0,
+  unsettled: 0,
+  isReusable: false,
+});
 
 export class Spool {
   readonly #folder: string;
   readonly #maxBytes: number;
   readonly #refused: Aside;
+  readonly #maker: FileMaker;
   readonly #log: Logger;
   readonly #places = new Map<number, SpoolLocation>();
   #headFile: SpoolFile | null = null;
   #head: ChainHead | null = null;
   #bytes = 0;
-  /** The zeros left in the head file. None after a start or a failed write, which may have left part of a record. */
+  /** The bytes left in the head file. None after a start or a failed write, which may have left part of a record. */
   #room = 0;
   #writing: Promise<unknown> = Promise.resolve();
 
@@ -95,6 +105,7 @@ export class Spool {
     this.#folder = folder;
     this.#maxBytes = maxBytes;
     this.#refused = refused;
+    this.#maker = new FileMaker(folder, Math.min(FILE_BYTES, Math.floor(maxBytes * FILE_SHARE)));
     this.#log = log;
   }
 
@@ -153,6 +164,7 @@ export class Spool {
       return await writing;
     } catch (cause) {
       this.#room = 0;
+      if (file !== null) file.isReusable = false;
       throw new TrustMonitorError('data.unwritable', `${nameFile(batches)} cannot be written`, {
         where: this.#folder,
         hint: 'Is the disk full, or read-only?',
@@ -231,22 +243,12 @@ export class Spool {
   async #create(record: SpoolRecord): Promise<SpoolEntry[]> {
     const entries = record.placeAt(0);
     const name = nameFile(entries);
-    const draft = join(this.#folder, nameDraft(this.#nextSeq));
-    const size = Math.min(FILE_BYTES, Math.floor(this.#maxBytes * FILE_SHARE));
-    const room = Math.max(0, size - record.bytes.length);
-    try {
-      // Only the newest file's name may lag behind its records.
-      if (this.#headFile !== null) await this.#completeName(this.#headFile);
-      await syncFolder(this.#folder);
-      await writeSynced(draft, record.bytes, room);
-      await syncFolder(this.#folder);
-      await rename(draft, join(this.#folder, name));
-    } catch (error) {
-      await rm(draft, { force: true }).catch(() => undefined);
-      throw error;
-    }
-    this.#room = room;
-    this.#register(newFile(name), entries);
+    // Only the newest file's name may lag behind its records.
+    if (this.#headFile !== null) await this.#completeName(this.#headFile);
+    await this.#maker.create(name, record.bytes);
+    this.#room = Math.max(0, this.#maker.fileBytes - record.bytes.length);
+    const isReusable = this.#room > 0;
+    this.#register({ ...newFile(name), isReusable }, entries);
     return entries;
   }
 
@@ -283,7 +285,7 @@ export class Spool {
 
   #remove(file: SpoolFile): void {
     this.#bytes -= file.bytes;
-    rm(join(this.#folder, file.name), { force: true }).catch((error: unknown) => {
+    this.#maker.discard(file.name, file.isReusable).catch((error: unknown) => {
       this.#log.warn({ err: error, file: file.name }, 'settled spool file cannot be removed');
     });
   }

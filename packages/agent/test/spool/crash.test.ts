@@ -17,17 +17,18 @@ const POINTS = [
   'before-write',
   'half-written',
   'after-write',
-  // The run before left a whole draft.
-  'before-rename at start',
-  'after-rename at start',
   'before-rename',
   'after-rename',
   'half-appended',
   'after-append',
+  // The run before left a record that its file's name does not cover.
+  'before-rename at start',
+  'after-rename at start',
   'before-publishing',
   'after-publishing',
   'before-removal',
   'after-removal',
+  'after-reuse',
 ] as const;
 
 let folder: string;

@@ -40,7 +40,7 @@ fs.open = async (path, flags, mode) => {
     if (point === 'half-appended' && countdown <= 1) await write(bytes, from, 500, offset);
     await at('half-appended');
     const written = await write(bytes, from, length, offset);
-    await at('after-append');
+    await at(path.endsWith('.tmp') ? 'after-reuse' : 'after-append');
     return written;
   };
   const writeFile = handle.writeFile.bind(handle);
@@ -67,7 +67,7 @@ isStarting = false;
 function publish(batch, message) {
   writeSync(1, `${Buffer.from(message).toString('base64')}\n`);
   // Receipts come for most.
-  if (batch.seq % 3 !== 0 || point.endsWith('removal')) spool.settle(batch);
+  if (batch.seq % 3 !== 0 || /removal|reuse/.test(point)) spool.settle(batch);
 }
 
 for (const batch of spool.unsettled()) {

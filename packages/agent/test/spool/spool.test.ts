@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   mkdtemp,
-  open,
   readFile,
   readdir,
   rename,
@@ -15,11 +14,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { pino } from 'pino';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { nameDraft } from '../../src/spool/recover.ts';
-import { encodeRecord, nameFile, type NewBatch } from '../../src/spool/file.ts';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { nameFile } from '../../src/spool/file.ts';
 import { Spool } from '../../src/spool/spool.ts';
 import { logTo, type LogLine } from '../kit/network.ts';
+import { batch, digestOf, failToKeep, numbers } from '../kit/spool.ts';
 
 /** So small that each seal fills a file. */
 const MAX_BYTES = 4_000;
@@ -38,18 +37,8 @@ afterEach(() => rm(folder, { recursive: true, force: true }));
 const openSpool = (maxBytes = MAX_BYTES): Promise<Spool> =>
   Spool.open(folder, maxBytes, logTo(lines));
 
-/** A digest that encodes the sequence number. */
-const digestOf = (seq: number): string => seq.toString(16).padStart(64, '0');
-
-function batch(seq: number, bytes = 100): NewBatch {
-  const message = new Uint8Array(bytes).fill(seq % 256);
-  return { seq, shard: seq % 16, digest: digestOf(seq), message };
-}
-
 const files = async (): Promise<string[]> =>
   (await readdir(folder)).filter((name) => name.endsWith('.spool')).toSorted();
-
-const numbers = (spool: Spool): number[] => spool.unsettled().map(({ seq }) => seq);
 
 describe('a spooled batch', () => {
   test('is recovered in order, along with the chain head', async () => {
@@ -130,26 +119,32 @@ describe('a file with room', () => {
     const readers = [1, 2, 3, 4].map(async (seq) => {
       while (!writing.isDone) expect(await spool.read(batch(seq))).toHaveLength(100);
     });
-    for (let seq = 5; seq < 90; seq += 1) await spool.keep([batch(seq, 4_000)]);
+    for (let seq = 5; seq < 170; seq += 1) await spool.keep([batch(seq, 4_000)]);
     writing.isDone = true;
     await Promise.all(readers);
     expect(await files()).toHaveLength(2);
-    expect(numbers(await openSpool(ROOMY))).toHaveLength(89);
+    expect(numbers(await openSpool(ROOMY))).toHaveLength(169);
   });
 
   test.each([
     ['missing', (note: string) => rm(note)],
     ['empty', (note: string) => truncate(note, 0)],
-    ['damaged', async (note: string) => writeFile(note, (await readFile(note, 'utf8')).replace('4-', '9-'))],
-  ])('after a power cut keeps whole records, and frees the numbers of a torn one, if the note is %s', async (_what, cut) => {
-    const { path } = await threeSeals();
-    await spoil(path, 4);
-    await cut(join(folder, 'head'));
-    const spool = await openSpool(ROOMY);
-    expect([spool.head?.seq, numbers(spool), lines]).toEqual([3, [1, 2, 3], []]);
-    await spool.keep([batch(4)]);
-    expect(numbers(await openSpool(ROOMY))).toEqual([1, 2, 3, 4]);
-  });
+    [
+      'damaged',
+      async (note: string) => writeFile(note, (await readFile(note, 'utf8')).replace('4-', '9-')),
+    ],
+  ])(
+    'after a power cut keeps whole records, and frees the numbers of a torn one, if the note is %s',
+    async (_what, cut) => {
+      const { path } = await threeSeals();
+      await spoil(path, 4);
+      await cut(join(folder, 'head'));
+      const spool = await openSpool(ROOMY);
+      expect([spool.head?.seq, numbers(spool), lines]).toEqual([3, [1, 2, 3], []]);
+      await spool.keep([batch(4)]);
+      expect(numbers(await openSpool(ROOMY))).toEqual([1, 2, 3, 4]);
+    },
+  );
 
   test.each([
     [2, [1, 4]],
@@ -186,13 +181,8 @@ describe('a file with room', () => {
   });
 
   test('revives no failed append whose numbers were used again', async () => {
-    const { spool, path } = await threeSeals();
-    await using handle = await open(path);
-    using sync = vi.spyOn(Object.getPrototypeOf(handle), 'datasync');
-    sync.mockRejectedValueOnce(new Error('EIO'));
-    await expect(spool.keep([batch(5), batch(6)])).rejects.toMatchObject({
-      code: 'data.unwritable',
-    });
+    const { spool } = await threeSeals();
+    await failToKeep(spool, [batch(5), batch(6)], 'datasync');
     await spool.keep([batch(5, 7)]);
     const again = await openSpool(ROOMY);
     expect(numbers(again)).toEqual([1, 2, 3, 4, 5]);
@@ -225,6 +215,17 @@ describe('a write', () => {
     expect(numbers(await openSpool())).toEqual([2, 3]);
   });
 
+  test.each([
+    ['datasync', 1],
+    ['sync', 2],
+  ] as const)('of a new file is not revived after %s failed', async (call, nth) => {
+    const spool = await openSpool();
+    await failToKeep(spool, [batch(1), batch(2)], call, nth);
+    await spool.keep([batch(1)]);
+    const again = await openSpool();
+    expect([again.head?.seq, numbers(again)]).toEqual([1, [1]]);
+  });
+
   test('leaves nothing behind when the disk fails, and works when it is fixed', async () => {
     const spool = await openSpool();
     await spool.keep([batch(1)]);
@@ -237,7 +238,9 @@ describe('a write', () => {
   });
 });
 
-describe('a power cut that undoes renames', () => {
+describe('a power cut that undoes the renames of 0.11.0', () => {
+  const nameDraft = (firstSeq: number): string => `${firstSeq}.tmp`;
+
   /** Returns the newest draft. The settled first file may be gone. */
   async function twoDrafts(): Promise<string> {
     const spool = await openSpool();
@@ -263,13 +266,6 @@ describe('a power cut that undoes renames', () => {
     await truncate(newest, (await stat(newest)).size - 1);
     expect((await openSpool()).head?.seq).toBe(3);
     expect(await readdir(join(folder, 'damaged'))).toEqual([]);
-  });
-
-  test('revives no failed attempt whose numbers were used again', async () => {
-    const spool = await openSpool();
-    await writeFile(join(folder, nameDraft(1)), encodeRecord([batch(1), batch(2)], 1).bytes);
-    await spool.keep([batch(1)]);
-    expect(numbers(await openSpool())).toEqual([1]);
   });
 });
 

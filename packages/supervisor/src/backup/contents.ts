@@ -32,9 +32,9 @@ export interface Manifest {
   readonly database: DatabaseLayout;
 }
 
-/** In the data folder: what a start makes again, what the database holds, other backups, and a note that may be ahead of its spool. */
+/** In the data folder: what a start makes again, what the database holds, other backups, and a spool's spare and note, which may be ahead of its files. */
 const LEFT_OUT =
-  /^(\.gitignore|postgres|backups|backup\.(stamp|members)|channels\.json|database\.state|logs|run|restoring|replaced-[^/]*|stack\.(json|lock)|server\.log|nats\/(?!port$).*)$|\.new$|\/spool\/head$/;
+  /^(\.gitignore|postgres|backups|backup\.(stamp|members)|channels\.json|database\.state|logs|run|restoring|replaced-[^/]*|stack\.(json|lock)|server\.log|nats\/(?!port$).*)$|\.new$|\/spool\/(head|spare\.tmp)$/;
 const MAX_FILE_BYTES = 64 << 20;
 const PIECE_BYTES = 8 << 20;
 const UNPACKING = { chunkSize: 256 << 10 };
