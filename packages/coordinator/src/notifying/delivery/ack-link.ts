@@ -5,10 +5,11 @@
 import { createHmac } from 'node:crypto';
 import { hasRead } from '@trustmonitor/alerting/routing';
 import { channelIdOf } from '../../platform/store/channels.ts';
+import { isTransient } from '../../platform/store/faults.ts';
 import { orRemembered } from '../../platform/store/or-remembered.ts';
 import { channelKindOf, DAY_MS } from '@trustmonitor/protocol';
 import { ACK_PURPOSE } from './personal-message.ts';
-import { selectOutboxRow } from '../../recipients/channels/outbox-table.ts';
+import { selectOutboxRow, type OutboxRow } from '../../recipients/channels/outbox-table.ts';
 import { LocalTime } from '../../messages/local-time.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Database } from '../../platform/store/database.ts';
@@ -23,7 +24,7 @@ import { inEitherStore, type AlertStores, type MemoryAlertStore } from '../alert
 import { acknowledge } from '../alerts/verbs.ts';
 
 const VALID_MS = LINK_DAYS * DAY_MS;
-/** A slower database is taken to be away. */
+/** A database that takes longer for one row is taken to be away. */
 const DATABASE_LIMIT_MS = 8_000;
 
 /** A message, with those of its alerts that its reader may acknowledge. */
@@ -98,26 +99,31 @@ export async function findLinked(
   };
   const { alerts = [] } = remembered.message ?? {};
   if (remembered.message !== null && memory?.isDatabaseAway === true) return remembered;
-  const reading = readLinked(deps, id, visitor).then((message) => {
-    const outages = alerts.filter(({ isUnrecorded }) => isUnrecorded);
-    const lasting = outages.filter(isOpen);
-    const isLacking =
-      outages.length > 0 && (message?.alerts.length ?? 0) < Math.max(1, lasting.length);
-    return isLacking ? remembered : { message, isFromMemory: false };
-  });
-  return orRemembered(
-    reading,
-    remembered.message === null ? undefined : remembered,
+  const fallback = remembered.message === null ? undefined : 'away';
+  const row = await orRemembered<OutboxRow | null | 'away'>(
+    selectOutboxRow(deps.database, id),
+    fallback,
     DATABASE_LIMIT_MS,
   );
+  if (row === 'away') return remembered;
+  // The rest has no limit on time: a storm takes seconds to read, and memory knows only this part of it.
+  const message = await readLinked(deps, row, visitor).catch((error: unknown) => {
+    if (fallback !== undefined && isTransient(error)) return 'away' as const;
+    throw error;
+  });
+  if (message === 'away') return remembered;
+  const outages = alerts.filter(({ isUnrecorded }) => isUnrecorded);
+  const lasting = outages.filter(isOpen);
+  const isLacking =
+    outages.length > 0 && (message?.alerts.length ?? 0) < Math.max(1, lasting.length);
+  return isLacking ? remembered : { message, isFromMemory: false };
 }
 
 async function readLinked(
   { database, stored }: Deps,
-  id: string,
+  row: OutboxRow | null,
   visitor?: Person['token'],
 ): Promise<LinkedMessage | null> {
-  const row = await selectOutboxRow(database, id);
   const addressee = row && (await findAddressee(database, row.channel));
   if (row === null || addressee === null) return null;
   const reach =

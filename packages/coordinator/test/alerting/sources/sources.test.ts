@@ -1,11 +1,14 @@
 // @module-tag scenario
 /** The alerts of other tools, from the request to the channel. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlanResult, SourceResource, WarningDetail } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { claimOutbox, insertOutbox } from '../../../src/recipients/channels/outbox-table.ts';
 import { SourceWatch } from '../../../src/alerting/sources/watch.ts';
 import { buildStory, type Message } from '../../../src/messages/story.ts';
+import { findLinked } from '../../../src/notifying/delivery/ack-link.ts';
+import { storedAlerts } from '../../../src/notifying/routing/stored-alerts.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';
@@ -275,6 +278,22 @@ test("an outage's message passes the waiting ones of sources", async () => {
     return claimOutbox(tx, 'gone', 60);
   });
   expect(claimed?.payload).toEqual({ isInbound: false });
+});
+
+test('a link is read from a database that answers, however long its alerts take', async () => {
+  const source = await addSource(api, 'slow');
+  await source.send(firing('Slow'));
+  await first('ops', 'source:slow');
+  const { rows } = await database.query<{ id: string }>(
+    "select id from outbox where payload::text like '%source:slow%'",
+  );
+  const memory = { isDatabaseAway: false, findMessage: () => Promise.resolve({ alerts: [] }) };
+  const release = await sql.hold('lock table alert');
+  const finding = findLinked({ database, stored: storedAlerts(database), memory }, rows[0].id);
+  // Longer than a database may take for one row.
+  await sleep(8_500);
+  await release();
+  expect(await finding).toMatchObject({ isFromMemory: false, message: { alerts: [{}] } });
 });
 
 test('a storm of 5,000 is a few messages behind the page of a later outage', async () => {
