@@ -72,9 +72,18 @@ export function listAuditDetails(entry: AuditResource): string[] {
   if (isMapping(before) && isMapping(after)) return listDifferences(before, after);
   if (action.startsWith('chat_user.'))
     return [`${show(detail['service'])}: ${show(detail['name'])}`];
+  if (action.startsWith('silence.')) return listValues(withoutNamedMonitors(entry));
   const values = listValues(detail);
   if (action !== 'incident.corrected') return values;
   return [`Marked as: ${show(detail['kind']).replace(/[_-]/g, ' ')}`, ...values];
+}
+
+/** A silence of a few monitors is named after them, so their ids would only repeat its name. */
+function withoutNamedMonitors({ detail, subjectName }: AuditResource): Detail {
+  const { match, reason } = detail;
+  if (!isMapping(match) || subjectName === undefined || subjectName === reason) return detail;
+  const { monitors: _named, ...rest } = match;
+  return { ...detail, match: Object.keys(rest).length === 0 ? null : rest };
 }
 
 function listFields(fields: readonly FieldChange[], entry: AuditResource): string[] {
