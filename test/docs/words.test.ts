@@ -1,6 +1,6 @@
 /** Each thing has one word. This keeps the others out of what people read. */
 // @module-tag main
-import { readFileSync, readdirSync } from 'node:fs';
+import { globSync, readFileSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { listTexts } from '../../scripts/pictures/texts.mjs';
@@ -19,6 +19,8 @@ const RETIRED_IN_PAGES = {
   ...RETIRED,
   'voting group': /(?<!(?:identity|hosting) )\bproviders?\b/gi,
   'paging problem': /(?<!monitoring )\bgaps?\b/gi,
+  'connectivity checks': /\bcanaries\b/gi,
+  'external probe': /\bborrowed places?\b/gi,
   rule: /\bjudgements?\b/gi,
 };
 
@@ -49,6 +51,19 @@ test.each<[string, Retired]>([
     if (findRetired(source, retired).length === 0) return [];
     const faults = listTexts(file, source).flatMap((text) => findRetired(text, retired));
     return faults.map((fault) => `${file}: ${fault}`);
+  });
+  expect(found).toEqual([]);
+});
+
+test('messages say "is not a", and not "is no"', () => {
+  const retired = { 'is not a': /(?<!there )\b(?:is|are) no (?!longer|more|later|earlier)/gi };
+  const files = globSync('packages/!(testkit)/{src,page/src}/**/*.{ts,tsx}', { cwd: ROOT });
+  expect(files).toContain('packages/alerting/src/cron.ts');
+  const found = files.flatMap((file) => {
+    const source = read(file);
+    if (findRetired(source.replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, ''), retired).length === 0)
+      return [];
+    return listTexts(file, source).flatMap((text) => findRetired(text, retired));
   });
   expect(found).toEqual([]);
 });

@@ -201,7 +201,7 @@ test.skipIf(because('Chromium is not installed', chromium === null))(
     const page = await browser.newPage();
     await page.goto(`${api.url}/#sign-in=${body.code}`);
     await page.getByRole('link', { name: 'Regions', exact: true }).click();
-    await page.getByText('Agents that come and go').click();
+    await page.getByText('Ephemeral agents').click();
     await page.getByLabel('Agents at a time').fill('7');
     await page.getByRole('button', { name: 'Create reusable token' }).click();
     const copy = page.getByRole('button', { name: 'Copy: the join token' });

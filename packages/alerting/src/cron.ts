@@ -42,7 +42,7 @@ export function requireRuns(
 ): number[] {
   const { cron, timezone } = schedule;
   if (!isTimezone(timezone)) {
-    throw refused(`${pointer}/timezone`, `"${timezone}" is no time zone`, ZONE_HINT);
+    throw refused(`${pointer}/timezone`, `"${timezone}" is not a valid time zone`, ZONE_HINT);
   }
   try {
     const runs = cronOf(schedule).nextRuns(count, new Date(nowMs));

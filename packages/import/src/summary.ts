@@ -15,7 +15,7 @@ const NEW_CHANNEL =
 export function summaryOf({ rotations, notes }: Imported): string[] {
   const lost = (loss: Loss) => notes.filter((note) => note.lost === loss).length;
   const lines: [count: number, sentence: string][] = [
-    [lost('source'), 'The source is incomplete, so monitors may be missing.'],
+    [lost('source'), 'The input is incomplete, so monitors may be missing.'],
     [lost('monitor'), `${leftOut(lost('monitor'), 'monitor')}.`],
     [lost('step'), `${some(lost('step'), 'journey')} lost requests.`],
     [lost('channel'), `${leftOut(lost('channel'), 'channel')}.`],

@@ -61,7 +61,7 @@ export const ERROR_CATALOGUE = {
   'idempotency.reused': { title: 'The Idempotency-Key was used for another request', http: 422 },
   'token.last_admin': { title: 'Last admin token', http: 409 },
   'rate.limited': { title: 'Too many requests', http: 429 },
-  'source.over_limit': { title: 'A source is over a limit; retry later', http: 503 },
+  'source.over_limit': { title: 'An alert source is over a limit; retry later', http: 503 },
   'server.busy': { title: 'The server is busy; retry later', http: 503 },
   'rate.banned': { title: 'Temporarily banned', http: 429 },
 

@@ -36,7 +36,7 @@ const OPINION_VALID_MS = 300_000;
 /** A target may block borrowed places permanently, and its incident must still end. */
 const LONGEST_RECOVERY_VETO_MS = 300_000;
 
-export const NO_ANSWER: Opinion = { relayed: [], why: 'no borrowed place answered in time' };
+export const NO_ANSWER: Opinion = { relayed: [], why: 'no external probe responded in time' };
 
 /** What to do with a round that the own regions have decided: ask these places, or close it like this. */
 export function planFor(
@@ -51,7 +51,7 @@ export function planFor(
   const overruled = overruledLike(draft.state, round);
   if (overruled !== undefined) {
     if (round.verdict !== 'down' && clock - overruled.since >= LONGEST_RECOVERY_VETO_MS) {
-      const why = 'borrowed places still saw it fail';
+      const why = 'external probes still saw it fail';
       return { ...round, second: { outcome: 'unconfirmed', own: 'up', relayed: [], why } };
     }
     if (streak === null) {

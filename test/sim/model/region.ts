@@ -41,7 +41,7 @@ export class Region {
     return this.staleCanaries > 0 && !isRecheck;
   }
 
-  /** Whether the canaries answer when they are asked at `at`. */
+  /** Whether the connectivity checks pass when they are asked at `at`. */
   canariesAnswer(at: number): boolean {
     return !(this.dead > 0 || this.#bursts(at));
   }

@@ -303,7 +303,7 @@ spec:
                           - .
                           - ','
                       optional:
-                        description: It may be absent, so that is no warning about the setup.
+                        description: It may be absent, and its absence raises no warning.
                         type: boolean
                 expected_status:
                   description: short for `status == N`; overrides the status in `defaults`

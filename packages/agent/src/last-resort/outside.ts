@@ -42,7 +42,7 @@ export class Outside {
   async whyOffline(order: LastResortOrder, message: Outgoing): Promise<string | null> {
     const asked = (this.#config.canaries ?? []).map((one) => askEndpoint(one, () => true));
     const misses = (await awaitAnyAnswer(asked)) ?? [];
-    if (misses.length > 0) return `canaries do not answer: ${describeMisses(misses)}`;
+    if (misses.length > 0) return `connectivity checks fail: ${describeMisses(misses)}`;
     return this.whyUnreachable(order, message);
   }
 

@@ -64,7 +64,7 @@ export class Coverage {
   #matchNeeds(source: LogSource, earlier: readonly LogSource[], read: LineReader): Need[] {
     const subject = `stage ${source.stage} of ${source.service} gets no requests`;
     if (earlier.some(({ match }) => match.length === 0)) {
-      const problem = `${subject}, because an earlier source of its log has no \`match\` and takes them all: put that one last`;
+      const problem = `${subject}, because an earlier entry of its log has no \`match\` and takes them all: put that one last`;
       return [{ problem, isMet: () => false }];
     }
     if (source.match.length === 0) return [];

@@ -111,7 +111,7 @@ export class MetricsReader {
         ...(metrics.latency === null ? [NO_HISTOGRAM] : []),
         ...(unread === undefined
           ? []
-          : [`lines that are no valid samples are skipped, the first of them at ${unread}`]),
+          : [`lines that are not valid samples are skipped, the first of them at ${unread}`]),
       ],
     );
     const scraped = this.#counter.count(matching, metrics);

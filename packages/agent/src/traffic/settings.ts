@@ -133,7 +133,7 @@ const NONE: Sources = { logs: [], metrics: [] };
 /** The default, in the data folder. */
 const FILE_NAME = 'traffic.yaml';
 const SOURCE_HINT =
-  'Each source has a service, and a log or metrics, such as:\n- service: checkout\n  log: /var/log/nginx/access.log';
+  'Each entry has a service, and a log or metrics, such as:\n- service: checkout\n  log: /var/log/nginx/access.log';
 const FORMAT_HINT = `Paste the server's directive as a block, such as:\n  format: |\n    log_format short '$remote_addr [$time_local] "$request" $status $request_time';`;
 
 /** Empty if the default file is missing. Throws `config.invalid` with the location in the file. */
@@ -165,8 +165,8 @@ export function parseSources(text: string, path: string): Sources {
     );
   }
   if (value === null || value === undefined) return NONE;
-  if (!Array.isArray(value)) throw invalid(path, 'it must be a list of sources');
-  if (value.length > MAX_SOURCES) throw invalid(path, `it has more than ${MAX_SOURCES} sources`);
+  if (!Array.isArray(value)) throw invalid(path, 'it must be a list of entries');
+  if (value.length > MAX_SOURCES) throw invalid(path, `it has more than ${MAX_SOURCES} entries`);
   const all = value.map((one: unknown, index) => sourceOf(one, path, index + 1));
   const logs = all.filter((one) => 'log' in one);
   const banning = logs.filter(({ ban }) => ban !== null).map(({ service }) => service);
@@ -174,7 +174,7 @@ export function parseSources(text: string, path: string): Sources {
   if (twice !== undefined) {
     throw invalid(
       path,
-      `ban is set twice for ${twice}; set it on one source, and it applies to all`,
+      `ban is set twice for ${twice}; set it on one entry, and it applies to all`,
     );
   }
   for (const group of byLog(logs)) {
@@ -182,7 +182,7 @@ export function parseSources(text: string, path: string): Sources {
       readerOf(group);
     } catch (error) {
       const number = all.indexOf(group.findLast(({ format }) => format !== null) ?? group[0]) + 1;
-      throw invalid(path, `source ${number}: format: ${messageOf(error)}`, error, FORMAT_HINT);
+      throw invalid(path, `entry ${number}: format: ${messageOf(error)}`, error, FORMAT_HINT);
     }
   }
   return { logs, metrics: all.filter((one) => 'metrics' in one) };
@@ -202,7 +202,7 @@ export function readerOf(group: readonly Pick<LogSource, 'format' | 'fields'>[])
   const names = group.reduce((all, { fields }) => ({ ...fields, ...all }), {});
   const [format, other] = new Set(group.flatMap((source) => source.format?.trim() ?? []));
   if (other !== undefined) {
-    throw new Error('another source gives this log another format: give it once');
+    throw new Error('another entry gives this log another format: give it once');
   }
   return format === undefined ? lineReader(names) : exactReader(compileFormat(format), names);
 }
@@ -231,10 +231,10 @@ function sourceOf(value: unknown, path: string, number: number): LogSource | Met
     };
   } catch (error) {
     if (!isTrustMonitorError(error)) {
-      throw invalid(path, `source ${number}: ${messageOf(error)}`, error);
+      throw invalid(path, `entry ${number}: ${messageOf(error)}`, error);
     }
     const { pointer = '', detail = error.message } = error.fields[0] ?? {};
-    throw invalid(path, `source ${number}: ${pointer.slice(1)} ${detail}`.trim(), error);
+    throw invalid(path, `entry ${number}: ${pointer.slice(1)} ${detail}`.trim(), error);
   }
 }
 

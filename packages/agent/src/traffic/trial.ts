@@ -44,7 +44,7 @@ export interface LogTrial {
   readonly unread: number;
   /** TrustMonitor's own checks. */
   readonly probes: number;
-  /** Requests that no source matches. */
+  /** Requests that no entry matches. */
   readonly unmatched: number;
   /** Null without a latency. */
   readonly p50Ms: number | null;
@@ -241,7 +241,7 @@ class Tally {
     if (first === undefined || !isMany) return [];
     const remedy =
       this.#whyUnread === null
-        ? "give the format that the server writes, with --format or as the source's `format`"
+        ? "give the format that the server writes, with --format or as the entry's `format`"
         : `line ${first.line} ${this.#whyUnread}; paste the format that the server uses for this log`;
     return [`${unread} of ${all} lines cannot be read: ${remedy}`];
   }
@@ -273,7 +273,7 @@ class Tally {
       missing: {
         latency: latency
           ? null
-          : 'the lines have no latency: log $request_time, or %D for Apache, and give the source its `format`',
+          : 'the lines have no latency: log $request_time, or %D for Apache, and give the entry its `format`',
         bans: address ? null : NO_ADDRESS,
         canaries: lacking === null ? null : this.#lines.whyMissing(lacking),
       },

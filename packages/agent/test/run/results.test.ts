@@ -62,7 +62,7 @@ describe('results', () => {
   test('of an unhealthy agent abstain only in the vote, and keep the observed failure', () => {
     const unfit: Fitness = {
       ...fit,
-      unfit: { class: 'agent_offline', attribution: 'self', detail: 'canaries do not answer' },
+      unfit: { class: 'agent_offline', attribution: 'self', detail: 'connectivity checks fail' },
     };
     const [first, last] = resultsOf(job, [failed('a'), failed('b')], unfit, reporter);
     expect(first).toMatchObject({ outcome: 'down', failure: { class: 'protocol_error' } });
@@ -70,7 +70,7 @@ describe('results', () => {
       outcome: 'abstain',
       failure: {
         class: 'agent_offline',
-        detail: 'canaries do not answer; the probe saw protocol_error: b',
+        detail: 'connectivity checks fail; the probe saw protocol_error: b',
       },
     });
   });

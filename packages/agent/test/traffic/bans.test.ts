@@ -362,7 +362,7 @@ test.each([
     '- { service: a, log: a, ban: { allow: [10.0.0.0/] } }',
     'ban/allow: 10.0.0.0/ is not an address',
   ],
-  ['- { service: a, log: a, ban: { mode: on } }', 'source 1: ban/mode'],
+  ['- { service: a, log: a, ban: { mode: on } }', 'entry 1: ban/mode'],
   [
     '- { service: a, log: a, ban: {} }\n- { service: a, log: b, ban: {} }',
     'ban is set twice for a',

@@ -55,7 +55,7 @@ test.each<[object[], string, string]>([
     `${COMBINED} upstream_addr=10.0.0.8:80`,
     'no line so far has upstream_addr 10.0.0.7:*',
   ],
-  [[{}, CANARY], COMBINED, 'an earlier source of its log has no `match`'],
+  [[{}, CANARY], COMBINED, 'an earlier entry of its log has no `match`'],
   [
     [{ ...CANARY, format: '$status $a $upstream_addr' }],
     '200 x 10.0.0.7:80',

@@ -116,7 +116,7 @@ test.each([
     { service: 'a', log: 'a' },
     { service: 'a', log: 'b', format },
   ]);
-  expect(() => parseSources(text, 'f')).toThrow(/^f: source 2: format: /);
+  expect(() => parseSources(text, 'f')).toThrow(/^f: entry 2: format: /);
   expect(() => parseSources(text, 'f')).toThrow(message);
 });
 

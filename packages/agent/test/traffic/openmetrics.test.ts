@@ -87,7 +87,7 @@ test('exemplars change no figure, and an incomplete scrape is not counted', asyn
   const whole = await scrapeTwice((n) => serve(`${withExemplars(n)}a{b} 1\n# EOF\n`, OPENMETRICS));
   expect(whole.outcomes).toMatchObject({ served: 998, failed: 2 });
   expect(whole.notes).toContain(
-    'lines that are no valid samples are skipped, the first of them at a',
+    'lines that are not valid samples are skipped, the first of them at a',
   );
   expect((await scrapeTwice((n) => serve(withExemplars(n), OPENMETRICS))).failure).toContain(
     '# EOF',

@@ -93,11 +93,11 @@ test('says which sources it cannot read, and that they were removed', async () =
 test('errors in the traffic file name their location', () => {
   expect(parseSources('', 'f')).toEqual({ logs: [], metrics: [] });
   const problems = [
-    ['service: shop', 'f: it must be a list of sources'],
-    ['- service: shop', 'f: source 1: log'],
-    ['- { service: shop, log: a }\n- { service: a b, log: c }', 'f: source 2: service'],
-    ['- { service: shop, log: a, lgo: b }', 'f: source 1: lgo'],
-    ['- { service: shop, metrics: 127.0.0.1:80 }', 'f: source 1: metrics'],
+    ['service: shop', 'f: it must be a list of entries'],
+    ['- service: shop', 'f: entry 1: log'],
+    ['- { service: shop, log: a }\n- { service: a b, log: c }', 'f: entry 2: service'],
+    ['- { service: shop, log: a, lgo: b }', 'f: entry 1: lgo'],
+    ['- { service: shop, metrics: 127.0.0.1:80 }', 'f: entry 1: metrics'],
     ['- {', 'f: '],
   ];
   for (const [text = '', message] of problems) {

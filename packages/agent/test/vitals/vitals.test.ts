@@ -47,7 +47,9 @@ describe('a private canary', () => {
     const agent = await network.enrolAgent('no-way-out', { TM_CANARIES: canary.url });
     const lines: LogLine[] = [];
     const first = await agent.start(lines);
-    await until('its answer', () => lines.some(({ msg }) => msg === 'the canaries answer'));
+    await until('its answer', () =>
+      lines.some(({ msg }) => msg === 'the connectivity checks pass'),
+    );
     await Promise.all([first.stop(), canary.stop()]);
     running.push(await agent.start());
     const job = network.job(httpCheck(stuck.url, { timeoutMs: 1_000 }));

@@ -49,7 +49,7 @@ export function hasFewErrors(facts: RequestFacts, maxErrorsPpm: number | null): 
   const all = own.requests + own.unknown;
   if (maxErrorsPpm !== null && (own.errors + own.unknown) * PPM > maxErrorsPpm * all) {
     return unknown(
-      `${own.unknown} of ${all} requests have no status: name a counter that has one as the source's \`requests\``,
+      `${own.unknown} of ${all} requests have no status: name a counter that has one as the entry's \`requests\``,
     );
   }
   return (
@@ -77,7 +77,7 @@ export function hasFastRequests(facts: RequestFacts, maxP99Us: number | null): J
   }
   const lack = findLack(facts);
   if (lack !== null) return lack;
-  if (own.p99Us === null && slowestUs === null) return skipped('the source has no latencies');
+  if (own.p99Us === null && slowestUs === null) return skipped('the requests have no latencies');
   const { isDue, warm, latest } = facts.speed;
   if (!isSlower(warm)) return passed(summary);
   const figures = `p99 ${milliseconds(warm.p99Us ?? 0)} against ${milliseconds(warm.othersP99Us ?? 0)} in the last ${warm.requests} requests`;

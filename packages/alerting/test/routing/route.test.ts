@@ -296,7 +296,7 @@ describe('is held, and notified when the reason ends:', () => {
   });
 
   test('by a region that cannot judge, where it alone dissents', () => {
-    const bench = new Bench({ regionsOut: new Map([['eu', 'its canaries fail']]) });
+    const bench = new Bench({ regionsOut: new Map([['eu', 'its connectivity checks fail']]) });
     const partial = { verdict: 'partial', severity: 'error' } as const;
     bench.open('a', { ...partial, regionsDown: ['eu'] });
     bench.open('b', { ...partial, regionsDown: ['eu', 'us'] });

@@ -19,7 +19,7 @@ export async function readRootFile(path: string): Promise<RootFile> {
   } catch (cause) {
     throw new TrustMonitorError('input.malformed', quoteError(cause), {
       where: path,
-      hint: '`trustmonitor keys root` prints a root file; get it from a source that you trust',
+      hint: '`trustmonitor keys root` prints a root file; get it in a way that you trust',
       cause,
     });
   }

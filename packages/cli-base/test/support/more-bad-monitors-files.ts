@@ -308,7 +308,7 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, messages: rea
         "      - { cron: '0 3 * * 0', duration: 1h, timezone: CEST, reason: x }\n" +
         "      - { cron: '0 3 31 2 *', duration: 1h, timezone: UTC, reason: x }\n",
       [
-        'm.yaml:6:54 monitors[0].maintenance[0].timezone: "CEST" is no time zone',
+        'm.yaml:6:54 monitors[0].maintenance[0].timezone: "CEST" is not a valid time zone',
         'm.yaml:7:17 monitors[0].maintenance[1].cron: "0 3 31 2 *" never comes',
       ],
     ],

@@ -10,7 +10,7 @@ export const warn = (summary: string, detail: string): Diagnostic => ({
   detail,
 });
 
-const GAP = 'This change has opened a gap';
+const GAP = 'This change has left alerts that reach nobody';
 
 export const explainGap = (gap: GapResource): string => `${describeGap(gap)}.\n\n${gap.remedy}`;
 export const warnOfGap = (gap: GapResource): Diagnostic => warn(GAP, explainGap(gap));

@@ -208,6 +208,6 @@ const warnOfPlannedGap = (gap: GapResource): Diagnostic =>
   warn(
     gap.kind === 'unknown_escalation' || isReferenceGap(gap)
       ? gap.summary
-      : 'This change would open a gap in who is notified',
+      : 'This change would leave alerts that reach nobody',
     `${explainGap(gap)}\n\nThe plan's other changes were not considered.`,
   );

@@ -30,7 +30,7 @@ export function ReusableTokenForm({ regions, create }: FormProps) {
     });
   return (
     <details>
-      <summary>Agents that come and go</summary>
+      <summary>Ephemeral agents</summary>
       <p className="muted">
         A reusable token fits a launch template or a Deployment. Its agents share the region’s
         checks, do not witness the log, and are forgotten when they stop.

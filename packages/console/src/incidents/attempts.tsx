@@ -107,7 +107,7 @@ function Attempt({ vote }: { readonly vote: RawVote }) {
                 </code>
               ),
             },
-            { name: 'Canaries', value: result.selfCheck.canaries ?? 'not needed' },
+            { name: 'Connectivity checks', value: result.selfCheck.canaries ?? 'not needed' },
             { name: 'Loop delay', value: latency(result.selfCheck.loopDelayUs) },
           ]}
         />

@@ -14,13 +14,13 @@ export function secondOpinionOf(round: ClosedRound | undefined): SecondOpinionRe
 /** For a second opinion that confirms nothing. */
 export function showUnconfirmed(second: SecondOpinion): SecondOpinionResource {
   if (second.outcome === 'unconfirmed')
-    return show(second, `unconfirmed (${second.why || 'no borrowed vote counted'})`);
+    return show(second, `unconfirmed (${second.why || 'no external vote counted'})`);
   if (second.outcome === 'own_link') {
     return show(second, "nothing outside answers, so this machine's own link is probably down");
   }
   return second.own === 'down'
-    ? show(second, 'borrowed places reach it, so the fault is probably in your own link')
-    : show(second, 'borrowed places still see it fail');
+    ? show(second, 'external probes reach it, so the fault is probably in your own link')
+    : show(second, 'external probes still see it fail');
 }
 
 function agreement({ members, votes }: ClosedRound, { own, relayed }: SecondOpinion): string {

@@ -177,7 +177,7 @@ const INTEGRATIONS = {
   TM_GLOBALPING_URL: { fallback: 'https://api.globalping.io', what: 'Its API.' },
   TM_GLOBALPING_TOKEN: { what: 'A token for it, which doubles the allowance.' },
   TM_BORROWED_TARGETS: {
-    what: 'Private networks and names that [borrowed places](second-opinion.md) may be asked about.',
+    what: 'Private networks and names that [external probes](second-opinion.md) may be asked about.',
   },
   TM_GATE_FILE: { what: 'The gate’s [stages](gate.md#stages-and-thresholds).' },
   TM_OPA_URL: { what: 'A document of [Open Policy Agent](gate.md#open-policy-agent).' },

@@ -49,7 +49,7 @@ export function renderResult(all: readonly Checked[], { refused, skipped }: Unpa
           element(
             'p',
             { class: 'hint' },
-            `Skipped, because they are no evidence files: ${skipped.join(', ')}`,
+            `Skipped, because they are not evidence files: ${skipped.join(', ')}`,
           ),
         ]),
   ];

@@ -70,7 +70,7 @@ function requireHeaderOfKey(batch: Batch, key: RingKey, network: string): void {
     throw invalidBatch(`the batch names agent ${batch.agent}, its key is of ${key.agent ?? '-'}`);
   }
   if (Number.isNaN(parseTimestamp(batch.sealedAt))) {
-    throw invalidBatch(`${batch.sealedAt} is no time`);
+    throw invalidBatch(`${batch.sealedAt} is not a valid timestamp`);
   }
   if (!wasValid(key, batch.sealedAt)) {
     throw untimelyBatch(`key ${key.kid} was not valid at ${batch.sealedAt}, when it was sealed`);

@@ -121,7 +121,7 @@ function assessIntegrity(
     return {
       mark: 'fail',
       title: 'The file cannot be read',
-      text: `It is no evidence, because ${failed.detail}.`,
+      text: `This is not valid evidence, because ${failed.detail}.`,
     };
   // After a network has lost its witnesses, only the reader's root file waives their cosignatures.
   const mayNeedPin = key?.state === 'unknown' && failed.code === 'keyring.witnessed';

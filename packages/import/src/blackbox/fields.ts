@@ -35,7 +35,7 @@ const TO_THE_EXPORTER = 'says how Prometheus reaches the exporter and stores its
 
 export const JOB: Guide = {
   harmless: {
-    'is noted as a missing source': '*_sd_configs',
+    'is noted as a missing input': '*_sd_configs',
     [TO_THE_EXPORTER]: `metrics_path scheme basic_auth authorization oauth2 bearer_token* tls_config
       proxy_* no_proxy follow_redirects enable_* honor_* track_timestamps_staleness *_limit
       *scrape_protocol* *histogram* http_headers`,

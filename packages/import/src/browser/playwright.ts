@@ -50,7 +50,7 @@ export function scriptProbe(script: string, note: AddNote, baseUrl = ''): Probed
       note(`the assertion in line ${line} of its script was left out`, 'assertion');
     else
       return {
-        why: `line ${line} of its script is no plain step: write it as a monitor of type browser`,
+        why: `line ${line} of its script is not a plain step: write it as a monitor of type browser`,
       };
   }
   return browserProbe(steps);

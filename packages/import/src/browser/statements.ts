@@ -38,7 +38,7 @@ export function listStatements(script: string, note: AddNote): Statement[] {
   return repeatHook(statements);
 }
 
-/** A hook that is not written out stays, and is no plain step. */
+/** A hook that is not written out stays, and is not a plain step. */
 function repeatHook(all: Statement[]): Statement[] {
   const isTest = ({ text }: Statement): boolean => text.startsWith('test(');
   const from = all.findIndex(({ text }) => /^test\.beforeEach\(.*\{$/.test(text));

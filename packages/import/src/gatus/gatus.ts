@@ -28,7 +28,7 @@ const CAVEATS: readonly Caveat[] = [
   {
     of: /\[BODY\](?:\.|\[)/i,
     where: 'conditions about fields of [BODY]',
-    what: 'hold in Gatus for some content that is no JSON object too; here the monitor is down',
+    what: 'hold in Gatus for some content that is not a JSON object too; here the monitor is down',
     matters: holdsInSilence,
   },
   {

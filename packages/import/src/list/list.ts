@@ -145,7 +145,7 @@ const TYPES: Readonly<Record<string, string>> = {
 function describeNoTarget(text: string): string {
   if (text === '') return 'it has no URL or host name';
   const advice = connectionAdviceFor(text);
-  return `"${maskAddress(text)}" is no URL or host name${advice === null ? '' : `: ${advice}`}`;
+  return `"${maskAddress(text)}" is not a URL or host name${advice === null ? '' : `: ${advice}`}`;
 }
 
 function draftRow(row: Fields, { headings }: Table, where: string, note: AddNote): Draft[] {

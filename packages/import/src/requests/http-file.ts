@@ -156,7 +156,7 @@ function recordedOf(
       .flatMap((line): [string, string][] => {
         const [, header, value = ''] = /^([^:\s]+)\s*:\s*(.*)$/s.exec(line.trim()) ?? [];
         if (header === undefined)
-          note('a line that is no header was left out: put an empty line before the body');
+          note('a line that is not a header was left out: put an empty line before the body');
         return header === undefined ? [] : [[header, value]];
       }),
   );

@@ -62,7 +62,7 @@ not an address
   expect(JSON.stringify(monitors)).not.toContain('planted');
   expect(notesOf(text)).toEqual([
     'list:9: was left out: there is no check for ftp',
-    'list:10: was left out: "not an address" is no URL or host name',
+    'list:10: was left out: "not an address" is not a URL or host name',
     'list:8: repeats list:2, and is imported once',
   ]);
   expect(read('a.example, b.example, c.example').monitors).toHaveLength(3);

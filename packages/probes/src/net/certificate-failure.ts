@@ -26,7 +26,7 @@ function chainFailure(code: string, { path, lacksIntermediate }: Peer): ProbeFai
       return untrusted('the certificate is self-signed: to trust it, give it as `ca` under `tls`');
     case 'SELF_SIGNED_CERT_IN_CHAIN':
       return untrusted(
-        `the chain ends at "${last.subject}", which is no public CA: to trust it, install it on the agents, or give it as \`ca\` under \`tls\``,
+        `the chain ends at "${last.subject}", which is not a public CA: to trust it, install it on the agents, or give it as \`ca\` under \`tls\``,
       );
     case 'UNABLE_TO_GET_ISSUER_CERT':
     case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':

@@ -37,7 +37,7 @@ export type Talk = (visit: Visit) => Promise<Value>;
 
 function serviceOf(check: PluginCheck): Service {
   const service = checkKindOf(check).serviceOf?.(check);
-  if (service === undefined) throw new Error(`${checkKindOf(check).type} is no service`);
+  if (service === undefined) throw new Error(`${checkKindOf(check).type} is not a service`);
   return service;
 }
 

@@ -99,7 +99,7 @@ export const IncidentResource = Strict({
   endedAt: Nullable(Timestamp),
   planned: Type.Optional(
     Type.Boolean({
-      description: 'It began in maintenance and has not outlasted it, so it is no outage.',
+      description: 'It began in maintenance and has not outlasted it, so it is not an outage.',
     }),
   ),
   /** Oldest first; the last one applies. */

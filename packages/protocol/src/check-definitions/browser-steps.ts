@@ -76,7 +76,10 @@ export function completeBrowserStep(
     ...(fill && { fill: { ...fill, with: own.publishField(fieldOf(fill), fill.with, 'fill') } }),
   };
   if (wait !== undefined && actionOf(step) === undefined)
-    throw badField(`${at}/wait`, 'is no step by itself: write it beside the action that must wait');
+    throw badField(
+      `${at}/wait`,
+      'is not a step by itself: write it beside the action that must wait',
+    );
   requireOneAction(step, at);
   if (optional === true && locatorOf(step) === undefined)
     throw badField(`${at}/optional`, 'is used only in a step that names an element');

@@ -52,7 +52,7 @@ const NOTICE_TITLES: Readonly<Record<NoticeTopic, string>> = {
   'outage.unrecorded': 'unrecorded outage',
   'subscribers.failing': 'subscribers',
   'backup.failing': 'backup',
-  'oncall.gap': 'on-call gap',
+  'oncall.gap': 'uncovered on-call hours',
   'paging.gap': 'paging',
   'evidence.discarded': 'discarded evidence',
   'evidence.failing': 'invalid evidence',

@@ -36,7 +36,7 @@ const RULES = {
     Type.Enum(['.', ','], { description: 'The decimal mark. The other one groups digits.' }),
   ),
   optional: Type.Optional(
-    Type.Boolean({ description: 'It may be absent, so that is no warning about the setup.' }),
+    Type.Boolean({ description: 'It may be absent, and its absence raises no warning.' }),
   ),
 };
 

@@ -36,7 +36,7 @@ export function sightingWords(
 ): string | null {
   const [largest, ...others] = sighting.floods;
   if (largest === undefined) return null;
-  const more = others.length === 0 ? '' : `; other sources flooding: ${others.length}`;
+  const more = others.length === 0 ? '' : `; other addresses flooding: ${others.length}`;
   const words = floodWords(largest, sighting, privacy) + more;
   const [name, why] = [...spared][0] ?? [];
   if (name === undefined) return words;

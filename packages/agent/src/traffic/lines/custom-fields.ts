@@ -63,7 +63,7 @@ export class LatencyFinder {
 
   /** What was guessed so far. */
   notes(): string[] {
-    const remedy = 'give the source its `format` to read it exactly';
+    const remedy = 'give the entry its `format` to read it exactly';
     if (this.#taken.size > 0) {
       const which = this.#taken.size === 1 ? '' : 'the largest of ';
       return [

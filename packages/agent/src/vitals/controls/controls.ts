@@ -165,7 +165,7 @@ export class Controls {
       this.resolver.testCanaries(),
     ]);
     const reason = describeMisses(answers.flatMap((misses) => misses ?? []));
-    if (answers.includes(null)) log.info('the canaries answer');
+    if (answers.includes(null)) log.info('the connectivity checks pass');
     else log.warn({ reason }, 'none of the addresses in TM_CANARIES answers');
   }
 

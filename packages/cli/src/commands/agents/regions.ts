@@ -41,7 +41,7 @@ function listCommand({ terminal, settings }: Context): Command {
 }
 
 const REASONS = {
-  canaries: 'its canaries fail',
+  canaries: 'its connectivity checks fail',
   flagged: 'its agents send forged results',
   lost: 'no agent is connected',
 } as const;

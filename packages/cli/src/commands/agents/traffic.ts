@@ -16,7 +16,7 @@ interface Options extends JsonOption {
 
 export function command(context: Context): Command {
   const test = new Command('test')
-    .description('show how an agent reads an access log, or every source of a traffic file')
+    .description('show how an agent reads an access log, or every entry of a traffic file')
     .argument('<file>', 'an access log, also as .gz, or a traffic.yaml')
     .option('--format <format>', "nginx's log_format or Apache's LogFormat (detected)")
     .option(...jsonOption)
@@ -55,7 +55,7 @@ async function testSources(
 ): Promise<boolean> {
   if (options.format !== undefined) {
     throw new TrustMonitorError('input.invalid', '--format is for a log, not for a traffic file', {
-      hint: 'Write it as `format` of the source in the file.',
+      hint: 'Write it as `format` of the entry in the file.',
     });
   }
   const { logs, metrics } = await tryTrafficFile(file);
@@ -66,7 +66,7 @@ async function testSources(
     const p99Ms = slowest.length === 0 ? null : Math.max(...slowest);
     terminal.json({ requests: sum('requests'), unread: sum('unread'), p99Ms, logs, metrics });
   } else {
-    if (logs.length + metrics.length === 0) terminal.print(`${file} has no sources.`);
+    if (logs.length + metrics.length === 0) terminal.print(`${file} has no entries.`);
     for (const trial of logs) {
       terminal.print(`${printable(trial.log)}\n`);
       printLog(trial, terminal);
@@ -108,7 +108,7 @@ function printLog(trial: LogTrial, terminal: Terminal): void {
   terminal.facts([
     { name: 'Requests', text: requestWords(trial) },
     ...trial.stages.map(({ service, stage, requests }) => ({
-      name: 'Source',
+      name: 'Stage',
       text: `${service}, ${stage}: ${plural(requests, 'request')}`,
     })),
     unread === 0
@@ -130,7 +130,7 @@ function requestWords(trial: LogTrial): string {
       ? []
       : [`${plural(passedOver, 'failed attempt')} retried on another upstream`]),
     ...(probes === 0 ? [] : [`not counted: ${plural(probes, 'check')} of TrustMonitor`]),
-    ...(unmatched === 0 ? [] : [`not counted: ${unmatched} that no source matches`]),
+    ...(unmatched === 0 ? [] : [`not counted: ${unmatched} that no entry matches`]),
   ].join('; ');
 }
 

@@ -24,7 +24,7 @@ export async function readPinned(options: Options, settings: Settings): Promise<
     return readRootFile(local);
   throw new TrustMonitorError('config.invalid', 'no trusted root key was given', {
     where: '--root',
-    hint: 'give the network’s fingerprint or root file, from a source other than the server itself',
+    hint: 'give the network’s fingerprint or root file, from somewhere other than the server itself',
   });
 }
 

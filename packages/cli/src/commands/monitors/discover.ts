@@ -61,7 +61,11 @@ function sourceCommand(name: string): Command {
   return withAddress(new Command(name))
     .option('--all', 'also take public routes that are not labelled')
     .option('--print', 'print a monitors file once, without a server')
-    .option('--owner <name>', 'owner of the monitors (named after the source)', ownerName)
+    .option(
+      '--owner <name>',
+      'owner of the monitors (named after where they were found)',
+      ownerName,
+    )
     .option('--grace <duration>', 'how long the monitor of a missing object stays', duration, '15m')
     .option('--interval <duration>', 'time between passes while nothing changes', duration, '30s')
     .option('--no-heartbeat', 'create no monitor that alerts when discovery stops');

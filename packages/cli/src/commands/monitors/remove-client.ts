@@ -80,7 +80,7 @@ async function requirePossible(removal: ClientRemoval, options: Options): Promis
     await access(`${folder}/.`, constants.W_OK).catch(() => {
       throw refuse(
         '--save-report',
-        `${folder} is no folder that you can write to`,
+        `${folder} is not a folder that you can write to`,
         'such as --save-report .',
       );
     });

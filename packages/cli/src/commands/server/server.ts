@@ -138,7 +138,7 @@ function restoreCommand(context: Context): Command {
     .description('install and start the server that a backup holds')
     .argument('<file>', 'a backup, or the folder or s3://BUCKET/FOLDER whose newest is meant')
     .option('--key <file>', 'the recovery file, or a backup.key (the one in the data folder)')
-    .option('--root-key <file...>', 'root key files, if --key is no recovery file')
+    .option('--root-key <file...>', 'root key files, if --key is not a recovery file')
     .option('--passphrase-file <file>', 'file whose first line is the root key’s passphrase')
     .option('--replace', 'replace the server or the database that is here')
     .option('--local-database', 'run a PostgreSQL here, although the settings name another')

@@ -74,7 +74,7 @@ export function ownerName(text: string): string {
 
 export const knownRootOption = [
   '--root <root>',
-  'fingerprint, root file or dns:example.com, from a source that you trust',
+  'fingerprint, root file or dns:example.com, from a place that you trust',
 ] as const;
 
 export const rootOption = [

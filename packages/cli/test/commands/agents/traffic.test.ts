@@ -65,7 +65,7 @@ test('fails for a traffic file with a setting that matches nothing', async () =>
     await saved('traffic.yaml', JSON.stringify(sources)),
   ]);
   expect(code).toBe(EXIT.failed);
-  expect(stdout).toMatch(/^Source +shop, stable: 2 requests$/m);
+  expect(stdout).toMatch(/^Stage +shop, stable: 2 requests$/m);
   expect(stdout).toMatch(/^Problem +stage canary of shop gets no requests/m);
 });
 

@@ -74,7 +74,7 @@ test('it ends what is the client’s own, sends the last report, and leaves noth
     '',
   ]);
   expect((await remove('garage', '--save-report', join(folder, 'none'))).stderr).toContain(
-    'is no folder',
+    'is not a folder',
   );
   expect(await visitAll(ofGarage)).toEqual([200, 200, 200]);
 

@@ -92,7 +92,7 @@ test('--strict fails on a missing page', async () => {
   await writeFile(file, JSON.stringify(LISTS['/v3/monitors']?.(new URLSearchParams(), {})));
   const { code, stderr } = await tm(['import', 'uptime-robot', file, '--strict']);
   expect(code).toBe(EXIT.failed);
-  expect(stderr).toContain('The source is incomplete');
+  expect(stderr).toContain('The input is incomplete');
   expect(stderr).toContain('and 49 more (see --json): group_id was left out');
 });
 

@@ -150,7 +150,7 @@ test('does not overwrite its source', async () => {
     '-o',
     `${folder}/./backup.json`,
   ]);
-  expect(stderr).toContain('is a source, and would be overwritten');
+  expect(stderr).toContain('is an input, and would be overwritten');
   expect(code).toBe(EXIT.usage);
   expect(await readFile(backup, 'utf8')).toBe(JSON.stringify(BACKUP));
 });

@@ -59,6 +59,6 @@ export function placeAlert(source: Source, sent: Labels, { teams, escalations }:
   return {
     teams: owners,
     labels: pickBy(labels, (_value, name) => name !== ESCALATION_LABEL),
-    note: `The label ${ESCALATION_LABEL}=${foreign.id} was ignored: it is no escalation of ${owners.join(' or ')}.`,
+    note: `The label ${ESCALATION_LABEL}=${foreign.id} was ignored: it is not an escalation of ${owners.join(' or ')}.`,
   };
 }

@@ -11,7 +11,7 @@ const OLD_USER_AGENTS = new Set(['trustmonitor-cli', 'trustmonitor-cli/2', 'trus
 /** Every release knows this code. */
 const describeTooOld = () =>
   new TrustMonitorError('input.invalid', 'this trustmonitor is too old for the log: update it', {
-    hint: 'This is no finding about the log. Run the command again with the newest release.',
+    hint: 'This is not a finding about the log. Run the command again with the newest release.',
   });
 
 export function refuseOldAuditors(app: FastifyInstance): void {

@@ -68,7 +68,7 @@ function readTerms({ reusable, agent, limit, ttlSeconds }: JoinTokenInput): {
     const { defaultLimit, defaultDays } = REUSABLE_TOKEN;
     return { limit: limit ?? defaultLimit, ttlSeconds: ttlSeconds ?? defaultDays * 86_400 };
   }
-  const hint = 'For agents that come and go, add --reusable, or "reusable": true in the API.';
+  const hint = 'For ephemeral agents, add --reusable, or "reusable": true in the API.';
   if (limit !== undefined) throw invalid('/limit', 'only a reusable token has a limit', hint);
   if ((ttlSeconds ?? 0) > MAX_JOIN_TOKEN_SECONDS) {
     throw invalid('/ttlSeconds', 'a token that works once lasts an hour at most', hint);

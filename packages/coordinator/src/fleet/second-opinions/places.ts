@@ -137,7 +137,7 @@ export class BorrowedPlaces {
     const { clock, log } = this.#deps;
     if (Math.abs(clock() - this.#readAtMs) < STALE_MS) return;
     this.refresh().catch((error: unknown) =>
-      log.warn({ err: error }, 'cannot read the borrowed places'),
+      log.warn({ err: error }, 'cannot read the external probes'),
     );
   }
 

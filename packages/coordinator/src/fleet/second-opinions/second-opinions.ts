@@ -103,7 +103,7 @@ export class SecondOpinions {
     const sinceMs = Math.max(beganMs, fromMs);
     const isOwnLink =
       isFailure && (await isLinkCut({ class: own.failure, sinceMs }, places, database));
-    return { relayed, why: why || 'no borrowed place is switched on', isOwnLink };
+    return { relayed, why: why || 'no external probe is switched on', isOwnLink };
   }
 
   async #ownSide({ scheduled: { definition }, effect }: MonitorEffect<Borrow>) {

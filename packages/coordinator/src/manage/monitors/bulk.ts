@@ -246,7 +246,7 @@ async function requireKnownChannels(
   ) {
     throw misfit(
       '/escalation',
-      'is no escalation that you may use',
+      'is not an escalation that you may use',
       'GET /v1/escalations lists them.',
     );
   }
@@ -258,7 +258,7 @@ async function requireKnownChannels(
   const hint = 'Add the channel first.';
   throw misfit(
     `/channels/${at}`,
-    `names ${channels[at]}, which is no channel that you may use`,
+    `names ${channels[at]}, which is not a channel that you may use`,
     hint,
   );
 }
@@ -276,7 +276,7 @@ async function requireRecipient(db: Queryable, notify: string, reach: Reach): Pr
         },
       );
   if (isUsable) return;
-  const detail = `names ${notify}, which is no recipient that you may use`;
+  const detail = `names ${notify}, which is not a recipient that you may use`;
   throw misfit('/recipient', detail, 'Name a channel, person:EMAIL or rotation:ID that exists.');
 }
 

@@ -145,7 +145,7 @@ const listTrafficWords = (name: string) => ({
   },
   source: {
     opened: `Users' requests to ${name} cannot be read`,
-    resolved: `No source of ${name} is unreadable any more`,
+    resolved: `Requests to ${name} are no longer reported as unreadable`,
     why: 'each is read again, was removed, or was last reported a day ago',
   },
   flood: {

@@ -75,7 +75,7 @@ function findInRotations({ known: { rotations, people, channels } }: Settings): 
         .map((email) => problem(email, `names ${email}, who has no account`)),
       ...fallback
         .filter((channel) => channels.every((one) => one.id !== channel))
-        .map((channel) => problem(channel, `falls back on ${channel}, which is no channel`)),
+        .map((channel) => problem(channel, `falls back on ${channel}, which does not exist`)),
     ];
   });
 }

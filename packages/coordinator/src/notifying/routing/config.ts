@@ -63,7 +63,7 @@ const MAX_INBOUND_ITEMS = 1_000;
 const MAX_REQUESTS = 20;
 
 const REASONS: Readonly<Record<QuarantineReason, string>> = {
-  canaries: 'its canaries fail',
+  canaries: 'its connectivity checks fail',
   flagged: 'its agents send forged results',
   lost: 'none of its agents is connected',
 };

@@ -195,6 +195,6 @@ export async function stageNotes(
   }
   const names = stages.map((one) => one.stage).join(', ');
   return [
-    `No request has the stage ${stage}; those of ${service} have ${names}. To judge a canary by its own requests, give its source in traffic.yaml the same stage as the gate.`,
+    `No request has the stage ${stage}; those of ${service} have ${names}. To judge a canary by its own requests, give its entry in traffic.yaml the same stage as the gate.`,
   ];
 }

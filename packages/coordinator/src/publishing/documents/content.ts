@@ -173,7 +173,7 @@ export const verifierRows = (root: RootFile, publicUrl: string): Row[] => [
   ['Command', 'trustmonitor verify FILE.pdf --root FINGERPRINT'],
   [
     'Root fingerprint',
-    `${rootFingerprint(root)}\nThis text is not signed. Verify with a fingerprint from another source, such as your contract.`,
+    `${rootFingerprint(root)}\nThis text is not signed. Verify with a fingerprint from somewhere else, such as your contract.`,
   ],
 ];
 

@@ -176,7 +176,7 @@ test('when the probes reach the target, nobody is paged, and one warning names t
     .poll(async () => (await open()).data)
     .toMatchObject([
       {
-        summary: 'The link of home has a problem: borrowed places reach what fails from there',
+        summary: 'The link of home has a problem: external probes reach what fails from there',
         severity: 'warning',
       },
     ]);

@@ -44,7 +44,7 @@ async function findFault(link: HTMLAnchorElement, root: RootFile): Promise<strin
     showProgress,
   );
   if (kind !== 'report' || report.statement === null) {
-    return report.checks.find(({ ok }) => !ok)?.detail ?? 'it is no report';
+    return report.checks.find(({ ok }) => !ok)?.detail ?? 'this file is not a report';
   }
   const claim = claimOf(corrected(report.statement.predicate, report.uncountedMs));
   return claim === link.dataset['claim']

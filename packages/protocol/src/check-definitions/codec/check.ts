@@ -76,7 +76,7 @@ export function decodeAs<T extends 'vendor' | ServiceType>(
 ): T extends 'vendor' ? VendorCheck : ServiceCheck;
 export function decodeAs(type: string, definition: PluginCheck): AnyCheck {
   const check = decodeCheck(definition);
-  if (check.type !== type) throw new Error(`a check of type ${check.type} is no ${type}`);
+  if (check.type !== type) throw new Error(`a check of type ${check.type} is not of type ${type}`);
   return check;
 }
 

@@ -118,7 +118,7 @@ export class CanaryRollout {
       throw usageError(
         '--service',
         `no agent reports the stage canary of ${service}, so it cannot be judged`,
-        "add a source with `stage: canary` to an agent's traffic.yaml, or deploy without a canary: deployments run ... -- COMMAND",
+        "add an entry with `stage: canary` to an agent's traffic.yaml, or deploy without a canary: deployments run ... -- COMMAND",
       );
     }
     this.#say(`Asking the gate whether ${service} is fit for a rollout.`);

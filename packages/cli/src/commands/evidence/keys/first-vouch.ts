@@ -84,7 +84,7 @@ export function isReady(
     .filter(
       ({ kid, agent }) => !ring.vouchesFor(kid) && !joined.some((key) => key.agent === agent),
     );
-  if (strangers.length > 0) throw leftToYou('a witness joined that is no voter');
+  if (strangers.length > 0) throw leftToYou('a witness joined that is not a voter');
   // An agent's witness key follows its first keepalive.
   const witnesses = new Set(ring.trustedKeysOf('agent-witness').map(({ agent }) => agent));
   const isAlive = ({ agent: name, region }: RingKey) =>

@@ -141,7 +141,7 @@ export function printTotal(
   const hasPdf = all.some(({ file, proof }) => file.pdf !== null && proof.report.passed);
   if (hasPdf) terminal.say(paint('yellow', PDF_PAGES_UNSIGNED));
   if (quiet === true) return;
-  for (const name of skipped) terminal.say(`Skipped ${name}: it is no evidence file`);
+  for (const name of skipped) terminal.say(`Skipped ${name}: it is not an evidence file`);
   for (const { name, reason } of refused)
     terminal.say(`${paint('red', 'FAILED:')} ${name}: ${reason}`);
   const total = all.length + refused.length;

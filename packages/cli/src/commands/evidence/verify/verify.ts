@@ -52,7 +52,7 @@ export function command(
     )
     .option(
       '--root <root>',
-      'required: fingerprint or root file from a source that you trust, or dns:example.com',
+      'required: fingerprint or root file that you trust, or dns:example.com',
     )
     .addOption(
       new Option('--format <format>', 'how to print').choices(['text', 'json']).default('text'),
@@ -185,6 +185,6 @@ function requireInputs(paths: readonly string[], { root }: Options): string {
   if (root !== undefined) return root;
   throw new TrustMonitorError('config.invalid', 'no trusted root key was given', {
     where: '--root',
-    hint: "give the operator's fingerprint or root file, from a source that you trust, such as your contract; if you are the operator, give root.json in your data folder",
+    hint: "give the operator's fingerprint or root file, from a place that you trust, such as your contract; if you are the operator, give root.json in your data folder",
   });
 }

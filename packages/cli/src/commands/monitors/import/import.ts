@@ -90,7 +90,7 @@ async function refuseOverwriting(
     ),
   );
   if (typeof written !== 'string' || !read.includes(written)) return;
-  throw new TrustMonitorError('config.invalid', `${output} is a source, and would be overwritten`, {
+  throw new TrustMonitorError('config.invalid', `${output} is an input, and would be overwritten`, {
     where: '--output',
     hint: 'name another file, such as trustmonitor.yaml',
   });

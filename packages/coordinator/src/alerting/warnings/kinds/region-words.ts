@@ -18,8 +18,8 @@ export function describeOwnLink({ monitor, round, results }: SeenRound): Warning
   return {
     subject: `link of ${from}`,
     summary: isCut
-      ? `The link of ${from} is down: neither targets nor borrowed places answer`
-      : `The link of ${from} has a problem: borrowed places reach what fails from there`,
+      ? `The link of ${from} is down: neither targets nor external probes answer`
+      : `The link of ${from} has a problem: external probes reach what fails from there`,
     reason: `${monitor.name} fails from ${describeFailures(failed)}`,
     advice: `Check the network, DNS and firewall of ${from}. These failures open no incident.`,
     regions,

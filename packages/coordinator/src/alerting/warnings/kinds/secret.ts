@@ -23,7 +23,7 @@ function judge(monitor: Monitor): Judgement<never> {
     advice:
       'Apply or save the monitor again, which stores the value as a secret. If the warning stays, move the value to a header. ' +
       'Then replace the secret, because earlier evidence keeps it. ' +
-      `If it is no secret, add ${name} to the monitor's publicFields.`,
+      `If it is not a secret, add ${name} to the monitor's publicFields.`,
   }));
   return problems.length === 0 ? NOTHING : { problems };
 }

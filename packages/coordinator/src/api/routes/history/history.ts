@@ -73,7 +73,7 @@ function found<T>(id: string, monitor: T | null): T {
 function timeOf(text: string | undefined, where: string): number | null {
   const at = text === undefined ? null : parseTimestamp(text);
   if (Number.isNaN(at))
-    throw new TrustMonitorError('input.invalid', `${text} is no time`, { where });
+    throw new TrustMonitorError('input.invalid', `${text} is not a valid timestamp`, { where });
   return at;
 }
 

@@ -23,7 +23,8 @@ export function memberRoutes(app: Router, { database, clock }: ApiContext): void
     handler: async (request) => {
       await requireMonitor(database, request.params.id);
       const [composite] = await reader.read(database, [request.params.id], clock());
-      if (composite === undefined) return { summary: 'it is no composite', threshold: 0, data: [] };
+      if (composite === undefined)
+        return { summary: 'it is not a composite monitor', threshold: 0, data: [] };
       const { rule, members } = composite;
       const reach = reachIn(request);
       return {

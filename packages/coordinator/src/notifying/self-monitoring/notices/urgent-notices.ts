@@ -175,7 +175,7 @@ async function brokerNotices(
 }
 
 const REASONS: Readonly<Record<QuarantineReason, string>> = {
-  canaries: 'its canaries fail',
+  canaries: 'its connectivity checks fail',
   flagged: 'its agents send forged results',
   lost: 'none of its agents is connected',
 };

@@ -130,7 +130,7 @@ function describeGrade({ grade, fault, incidents }: SignedReport): Row[] {
   const graded = `Grade ${level} of 3. ${sentence}`;
   const lead =
     incidents.length === 0
-      ? `No outage was recorded, so there is none to prove. Such a file always has the lowest grade, which is no fault. ${graded}`
+      ? `No outage was recorded, so there is none to prove. Such a file always has the lowest grade, which is not a fault. ${graded}`
       : `${graded} ${trust}`;
   return [
     ['Evidence of outages', [lead, ...notes, raise ?? ''].join(' ').replaceAll('`', '').trim()],

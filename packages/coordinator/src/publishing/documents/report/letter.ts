@@ -20,7 +20,7 @@ const MOST_SERVICES = 20;
 const MOST_OUTAGES = 10;
 
 const ATTACHED =
-  'The attached PDF has the whole report, and its appendix says how to verify it in a browser. For that you need the sender’s fingerprint from another source, such as your contract.';
+  'The attached PDF has the whole report, and its appendix says how to verify it in a browser. For that you need the sender’s fingerprint from somewhere else, such as your contract.';
 const SOFT = `color:${COLOURS.soft};font-size:13px`;
 const RULED = `border-top:1px solid ${COLOURS.line};padding:8px 0 4px`;
 

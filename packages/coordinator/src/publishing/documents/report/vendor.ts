@@ -8,7 +8,7 @@ const BASIS =
   'Both files hold the signed votes of their incidents. Delays and degradations come from the ' +
   "operator's timelines. A delay runs from the first failing check to the first reading that shows " +
   'the outage, so the vendor may have posted up to one check interval earlier. Announced ' +
-  'maintenance is no admission; an outage reported within an hour after the end is one.';
+  'maintenance is not an admission; an outage reported within an hour after the end is one.';
 
 export async function describeVendor(
   db: Queryable,
