@@ -1,4 +1,4 @@
-// Bundles the commands that only read files and call the API into one classic script, because V8
+// Bundles the commands that only read files, call the API or supervise into one classic script, because V8
 // can keep the compiled code of such a script. `packages/cli/src/client-bundle.ts` loads it.
 import { createHash } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -22,6 +22,8 @@ const LARGE =
 const RARELY_USED = ['css-select'];
 /** `check` can run every probe, `completion` loads all other commands, `coordinator` imports a program, and `verify` has its own bundle. */
 const APART = ['check', 'completion', 'coordinator', 'verify'];
+/** They run for months, so they must not hold the modules that they never use. Their chores have a process. */
+const SUPERVISORS = ['up', 'server run'];
 
 interface Command {
   readonly name: string;
@@ -33,7 +35,9 @@ export async function buildClientBundle(folder: string): Promise<void> {
   const all = await listCommands();
   const isSmall = ({ file }: Command) =>
     !reachedFrom(file, inputs).some((path) => LARGE.test(path));
-  const bundled = all.filter((one) => !APART.includes(one.name) && isSmall(one));
+  const bundled = all.filter(
+    (one) => SUPERVISORS.includes(one.name) || (!APART.includes(one.name) && isSmall(one)),
+  );
   const leftOut = all.filter((one) => !bundled.includes(one));
   const files = new Set(leftOut.map(({ file }) => file));
   const modules = reachedFrom(ENTRY, inputs, files).filter((path) => inputs.has(path));
@@ -77,16 +81,18 @@ export async function buildClientBundle(folder: string): Promise<void> {
 }
 
 async function listCommands(): Promise<Command[]> {
-  const { COMMANDS } = (await import(pathToFileURL(join(ROOT, INDEX)).href)) as {
+  const { COMMANDS, LOADED_ALONE } = (await import(pathToFileURL(join(ROOT, INDEX)).href)) as {
     COMMANDS: Record<string, [name: string, description: string, load: () => unknown][]>;
+    LOADED_ALONE: Map<string, () => unknown>;
   };
-  return Object.values(COMMANDS)
+  const whole = Object.values(COMMANDS)
     .flat()
-    .map(([name, , load]) => {
-      const specifier = /import\(['"](.+)['"]\)/.exec(String(load))?.[1];
-      if (specifier === undefined) throw new Error(`${INDEX} names no module for ${name}`);
-      return { name, file: resolveModule(specifier, INDEX) };
-    });
+    .map(([name, , load]) => [name, load] as const);
+  return [...whole, ...LOADED_ALONE].map(([name, load]) => {
+    const specifier = /import\(['"](.+)['"]\)/.exec(String(load))?.[1];
+    if (specifier === undefined) throw new Error(`${INDEX} names no module for ${name}`);
+    return { name, file: resolveModule(specifier, INDEX) };
+  });
 }
 
 function reachedFrom(file: string, inputs: Imports, avoided = new Set<string>()): string[] {

@@ -40,14 +40,14 @@ test('two stacks that start at once on one port each get their own coordinator',
   }
 });
 
-test('the coordinator and the agent accept the code that they compiled before', async () => {
+test('the supervisor, the coordinator and the agent accept the code that they compiled before', async () => {
   const caches = join(folder, `trustmonitor-compiled-${process.geteuid?.()}`);
   const listFiles = async () =>
     Promise.all((await readdir(caches)).map(async (name) => (await stat(join(caches, name))).ino));
   const restart = async () => (await start('first')).stack.end('SIGINT');
   await restart();
   const before = await listFiles();
-  expect(before).toHaveLength(2);
+  expect(before).toHaveLength(3);
   await restart();
   expect(await listFiles()).toEqual(before);
 });

@@ -17,7 +17,7 @@ const folder = join(__dirname, '../dist/client');
 const loader = join(folder, 'load.cjs');
 const isBundled = existsSync(loader);
 const bundle = isBundled
-  ? require(loader).loadClientBundle(process.argv[2] ?? '', folder, require)
+  ? require(loader).loadClientBundle(process.argv.slice(2), folder, require)
   : null;
 
 // As for an ES module: a command that never finishes has not succeeded.

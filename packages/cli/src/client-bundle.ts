@@ -1,5 +1,5 @@
 /**
- * Loads the script that holds the commands which only read files and call the API
+ * Loads the script that holds the commands which only read files, call the API or supervise
  * (`scripts/build/client-bundle.ts`), with the code that V8 compiled for the command's last run.
  * `bin/trustmonitor.js` calls it, as CommonJS.
  */
@@ -28,17 +28,18 @@ type Load = (require: unknown, url: string, beforeRequests: () => void) => Clien
 
 /** Null for a command that is not in the bundle. */
 export function loadClientBundle(
-  command: string,
+  [first = '', second = '']: readonly string[],
   folder: string,
   require: NodeJS.Require,
 ): ClientBundle | null {
   const manifestFile = path.join(folder, 'manifest.json');
   const { digest, commands } = JSON.parse(fs.readFileSync(manifestFile, 'utf8')) as Manifest;
+  const command = Object.hasOwn(commands, `${first} ${second}`) ? `${first} ${second}` : first;
   const ranges = Object.hasOwn(commands, command) ? commands[command] : undefined;
   if (ranges === undefined) return null;
 
   const filename = path.join(folder, 'script.js');
-  const cache = openCodeCache(digest, command);
+  const cache = openCodeCache(digest, command.replace(' ', '-'));
   const cachedData = cache?.read();
   const script = new Script(readRanges(filename, ranges), {
     filename,

@@ -20,7 +20,7 @@ import { startPostgres } from './stack/postgres.ts';
 import { runStack, type Runtime } from './stack/runtime.ts';
 import { describe, openDataFolder } from './stack/start.ts';
 import { certificateFiles, hostOf, type CertificateFiles } from './server/certificate.ts';
-import { POSTGRES_PORT } from './server/database-url.ts';
+import { POSTGRES_PORT } from './server/postgres-port.ts';
 import { findOwnAgent, startOwnAgent } from './server/own-agent.ts';
 import { keepCertificates } from './server/renewal.ts';
 

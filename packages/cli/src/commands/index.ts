@@ -192,6 +192,15 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   'Help:': [['completion', 'print a shell completion script', () => import('./completion.ts')]],
 };
 
+/**
+ * Subcommands that load without their siblings, by their two words.
+ *
+ * @public Read by `scripts/build/client-bundle.ts`.
+ */
+export const LOADED_ALONE = new Map<string, Registered[2]>([
+  ['server run', () => import('./server/run.ts')],
+]);
+
 /** Loads only the command that `args` select, or all commands without `args`. */
 export async function programOf(context: Context, args?: readonly string[]): Promise<Command> {
   const program = new Command('trustmonitor')
@@ -210,11 +219,14 @@ export async function programOf(context: Context, args?: readonly string[]): Pro
     });
 
   const wanted = args === undefined ? null : namedIn(args);
+  const alone = LOADED_ALONE.get(args?.slice(0, 2).join(' ') ?? '');
   for (const [group, registered] of Object.entries(COMMANDS)) {
     program.commandsGroup(group);
     for (const [name, description, load] of registered) {
       const isWanted = wanted === null || wanted === name;
-      const command = isWanted ? (await load()).command(context, name) : new Command(name);
+      const command = isWanted
+        ? (await (alone ?? load)()).command(context, name)
+        : new Command(name);
       program.addCommand(command.description(description));
     }
   }

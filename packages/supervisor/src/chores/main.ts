@@ -7,6 +7,7 @@ import { apiChores } from '../stack/chores/api.ts';
 import { NOTICE_CHORES } from '../stack/chores/notices.ts';
 import { keyChores } from '../stack/chores/keys.ts';
 import type { Answer, Failure, Request } from '../stack/chores/messages.ts';
+import { updateChores } from '../stack/chores/updates.ts';
 
 const aborting = new AbortController();
 const send = (answer: Answer): void => void process.send?.(answer, undefined, {}, () => undefined);
@@ -22,9 +23,11 @@ process.on('message', (request: Request) => {
     const { settings, paths } = request;
     const own = terminalOn(process.stdout, process.stderr, settings.environment);
     const terminal = { ...own, say: (line: string) => send({ line }) };
+    const context = { settings, terminal, exitCode: EXIT.ok };
     chores = {
       ...keyChores(settings, paths),
-      ...apiChores({ settings, terminal, exitCode: EXIT.ok }, paths, aborting.signal),
+      ...apiChores(context, paths, aborting.signal),
+      ...updateChores(context),
       ...NOTICE_CHORES,
       ...SERVER_CHORES,
     };

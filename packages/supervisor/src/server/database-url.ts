@@ -2,10 +2,8 @@
 import { localPostgresUrl } from '@trustmonitor/servers';
 import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
 import type { Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { POSTGRES_PORT } from './postgres-port.ts';
 import { readSettingsFile } from './settings-file.ts';
-
-/** Not 5432, where the distribution's own cluster listens. */
-export const POSTGRES_PORT = 7432;
 
 /** For psql, backups and further coordinators. */
 export async function databaseUrlOf(places: Places): Promise<string> {

@@ -3,33 +3,15 @@
  * serves what is put there: `DOMAIN.pem` holds key and chain, and `DOMAIN.failure` why an order failed.
  */
 import { generateKeyPairSync } from 'node:crypto';
-import { watch } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  ensurePrivateFolder,
-  readIfExists,
-  writeAtomically,
-} from '@trustmonitor/cli-base/data-folder/files';
+import { readIfExists, writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
 import type { AcmeSettings } from './acme.ts';
 import { RENEW_WITH_SHARE_LEFT, orderChain, shareLeft } from './api-certificate.ts';
 import type { CertificateFiles } from './certificate.ts';
+import { DOMAIN_LIST } from './domain-list.ts';
 
-const WANTED = 'domains.txt';
 const DOMAIN = /^[a-z0-9][a-z0-9.-]+$/;
-
-/** Calls `onChange` whenever the coordinator has changed the list. */
-export async function watchDomains(
-  { domains }: CertificateFiles,
-  onChange: () => void,
-  signal: AbortSignal,
-): Promise<void> {
-  await ensurePrivateFolder(domains);
-  watch(domains, { signal, persistent: false }, (_event, name) => {
-    if (name === WANTED) onChange();
-    // The hourly renewal reads the list too.
-  }).on('error', () => undefined);
-}
 
 /**
  * Orders what is missing or due, and deletes what is no longer listed. Returns the failures as `DOMAIN: reason`.
@@ -41,7 +23,7 @@ export async function ensureDomainCertificates(
   isRetry: boolean,
   resting: readonly string[] = [],
 ): Promise<string[]> {
-  const listed = await readIfExists(join(files.domains, WANTED));
+  const listed = await readIfExists(join(files.domains, DOMAIN_LIST));
   if (listed === null) return [];
   const domains = listed.split('\n').filter((line) => DOMAIN.test(line));
   for (const name of await readdir(files.domains)) {

@@ -6,7 +6,7 @@ import type { Broker } from '../stack/nats.ts';
 import type { Runtime } from '../stack/runtime.ts';
 import type { AcmeSettings } from './acme.ts';
 import { certificateFiles, type CertificateFiles } from './certificate.ts';
-import { watchDomains } from './domain-certificates.ts';
+import { watchDomains } from './domain-list.ts';
 import { OrderBackoff } from './order-backoff.ts';
 
 /** Well within the five failed validations an hour that Let's Encrypt allows. */

@@ -2,16 +2,10 @@
 import { ensureIdentity, type AgentIdentity } from '@trustmonitor/agent';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { DEMO_AGENTS } from './demo-agents.ts';
 import { peekRing } from './key-ring-file.ts';
 import { OWN_AGENT } from './own-agent.ts';
 import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
-
-/** The groups are nominal: they make the quorum behave as it would across providers. */
-const DEMO_AGENTS = [
-  { agent: 'eu-west-1', region: 'eu-west', group: 'local-eu' },
-  { agent: 'us-east-1', region: 'us-east', group: 'local-us' },
-  { agent: 'ap-south-1', region: 'ap-south', group: 'local-ap' },
-];
 
 export interface Member {
   readonly agent: string;
@@ -38,12 +32,6 @@ export async function ensureMembers(
     first === null ? wanted === 'own' : first.keys.some(({ agent }) => agent === OWN_AGENT.agent);
   return Promise.all((isOwn ? [OWN_AGENT] : DEMO_AGENTS).map((one) => ensureMember(one, paths)));
 }
-
-export const isDemoAgent = ({ agent }: Member): boolean => agent !== OWN_AGENT.agent;
-
-/** Whether the data folder has the demo's agents. */
-export const hasDemoAgents = ({ agentsFolder }: StackPaths): boolean =>
-  DEMO_AGENTS.some(({ agent }) => existsSync(join(agentsFolder, agent)));
 
 /** An agent's keys are created by the agent package, in that agent's folder. */
 export async function ensureMember(

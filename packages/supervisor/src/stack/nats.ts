@@ -5,7 +5,6 @@ import {
   findNatsServer,
   renderTrust,
   startNatsServer,
-  updateNatsServer,
   type NatsConfig,
   type NatsTrust,
   type RunningNats,
@@ -79,9 +78,8 @@ export async function startNats(
 async function prepareServer(config: NatsConfig, find: typeof findNatsServer, runtime: Runtime) {
   const { settings, paths, note: log } = runtime;
   const cacheDir = join(settings.cacheDirectory, 'nats-server');
-  const search = { env: settings.environment, cacheDir, log };
-  const binary = await find(search);
-  keepUpdated('nats-server', () => updateNatsServer(binary.path, search), runtime);
+  const binary = await find({ env: settings.environment, cacheDir, log });
+  keepUpdated('nats-server', (chores) => chores.updateNatsServer(binary.path, cacheDir), runtime);
   return { binary, options: { binary: binary.path, directory: paths.natsFolder, config, log } };
 }
 

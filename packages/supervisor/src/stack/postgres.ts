@@ -1,5 +1,5 @@
 /** The database: the user's own, or a real PostgreSQL whose data is in the data folder. */
-import { sizedSettings, startPostgres as startLocal, updatePostgres } from '@trustmonitor/servers';
+import { sizedSettings, startPostgres as startLocal } from '@trustmonitor/servers';
 import { postgresCache } from '@trustmonitor/cli-base/settings';
 import { withoutPassword } from '@trustmonitor/cli-base/output/words';
 import { keepServer } from './parts.ts';
@@ -22,8 +22,8 @@ export async function startPostgres(runtime: Runtime, port = 0): Promise<Outcome
   };
   const start = (before: number | null) => startLocal({ ...options, port: before ?? port });
   const server = (await keepServer('postgres', start, runtime))();
-  const search = { cacheDir: options.cacheDir, env: environment, log: runtime.note };
-  keepUpdated('PostgreSQL', () => updatePostgres(options.dataDirectory, search), runtime);
+  const { dataDirectory, cacheDir } = options;
+  keepUpdated('PostgreSQL', (chores) => chores.updatePostgres(dataDirectory, cacheDir), runtime);
   return {
     value: server.url,
     summary: `on 127.0.0.1:${server.port}, data in ${runtime.paths.postgresFolder}`,

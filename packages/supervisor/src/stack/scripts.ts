@@ -13,6 +13,10 @@ export const agentScript = (): string =>
 export const commandScript = (): string =>
   fileURLToPath(import.meta.resolve('../../../cli/src/main.ts'));
 
+/** Like `commandScript`, but it loads only the code that the command uses. */
+export const launcherScript = (): string =>
+  fileURLToPath(import.meta.resolve('../../../cli/bin/trustmonitor.js'));
+
 export const demoTargetScript = (): string =>
   fileURLToPath(import.meta.resolve('../demo-target/main.ts'));
 

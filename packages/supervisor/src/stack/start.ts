@@ -18,7 +18,8 @@ import { readDemoEnd, requestDemoEnd } from '@trustmonitor/cli-base/data-folder/
 import { hideFromGit, ensurePrivateFolder } from '@trustmonitor/cli-base/data-folder/files';
 import { urlOf, type HttpAddress } from './http-address.ts';
 import { lockFolder } from '@trustmonitor/cli-base/data-folder/lock';
-import { hasDemoAgents, isDemoAgent, type Member } from './members.ts';
+import { hasDemoAgents, isDemoAgent } from './demo-agents.ts';
+import type { Member } from './members.ts';
 import { startNats } from './nats.ts';
 import { makeKeysPrivate } from './permissions.ts';
 import { startPostgres } from './postgres.ts';

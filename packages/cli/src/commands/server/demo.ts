@@ -12,7 +12,7 @@ import {
 import { readSecret } from '@trustmonitor/supervisor/demo-target/target-files';
 import { dataOption, jsonOption, type JsonOption } from '../../platform/input/options.ts';
 import { readDemoEnd, requestDemoEnd } from '@trustmonitor/cli-base/data-folder/demo-end';
-import { hasDemoAgents } from '@trustmonitor/supervisor/stack/members';
+import { hasDemoAgents } from '@trustmonitor/supervisor/stack/demo-agents';
 import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
 import { readStackFile } from '@trustmonitor/cli-base/data-folder/stack-file';
 import { connectApi } from '@trustmonitor/cli-base/api/client';

@@ -10,18 +10,14 @@ import {
   rootOption,
   type RootOption,
 } from '../../platform/input/options.ts';
-import { databaseUrlOf, POSTGRES_PORT } from '@trustmonitor/supervisor/server/database-url';
-import { parseEnvFile } from '@trustmonitor/cli-base/data-folder/env-file';
+import { databaseUrlOf } from '@trustmonitor/supervisor/server/database-url';
 import type { InstallOptions } from './install/install.ts';
 import { placesOf, type Places } from '@trustmonitor/cli-base/data-folder/installed-server';
 import { restartServer } from '@trustmonitor/supervisor/server/restart';
 import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
-import {
-  ignoredSettings,
-  readSettingsFile,
-  readSettingsText,
-} from '@trustmonitor/supervisor/server/settings-file';
-import { commandScript, runScript } from '@trustmonitor/supervisor/stack/scripts';
+import { ignoredSettings, readSettingsFile } from '@trustmonitor/supervisor/server/settings-file';
+import { POSTGRES_PORT } from '@trustmonitor/supervisor/server/postgres-port';
+import { runCommand } from './run.ts';
 
 export function command(context: Context): Command {
   const { settings, terminal } = context;
@@ -61,19 +57,7 @@ export function command(context: Context): Command {
       const { renameServer } = await import('./rename.ts');
       await renameServer(url, placesOf(root), context);
     });
-  command
-    .command('run')
-    .description('run the server in the foreground, with server.env as its environment')
-    .option('--settings <file>', 'read this server.env first')
-    .action(async ({ settings: file }: { settings?: string }) => {
-      if (file === undefined)
-        return (await import('@trustmonitor/supervisor/run-server')).runServer(context);
-      // In a new process, because Node.js reads some of the settings when it starts.
-      const { values } = parseEnvFile(await readSettingsText({ settings: file, scope: 'folder' }));
-      const env = { ...settings.environment, ...Object.fromEntries(values) };
-      context.exitCode = await runScript(commandScript(), env, ['server', 'run']);
-    });
-  return command;
+  return command.addCommand(runCommand(context));
 }
 
 const INSTALL_HELP = `

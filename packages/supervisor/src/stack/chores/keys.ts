@@ -13,7 +13,8 @@ import type { Settings } from '@trustmonitor/cli-base/settings';
 import { ensureBackupKey } from '../backup-key.ts';
 import { enrolledAmong, ensureKeyRing } from '../key-ring.ts';
 import { ensureKeys, type StackKeys } from '../keys.ts';
-import { ensureMember, ensureMembers, isDemoAgent, type Member } from '../members.ts';
+import { isDemoAgent } from '../demo-agents.ts';
+import { ensureMember, ensureMembers, type Member } from '../members.ts';
 import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 import { readStackTime } from '../time.ts';
 

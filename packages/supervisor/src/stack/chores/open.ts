@@ -13,16 +13,20 @@ import type { apiChores } from './api.ts';
 import type { NOTICE_CHORES } from './notices.ts';
 import type { keyChores } from './keys.ts';
 import type { Answer, Failure, Request } from './messages.ts';
+import type { updateChores } from './updates.ts';
 
 /** What a stack does only now and then. Each chore is asynchronous, and takes and returns plain data. */
 export type Chores = Readonly<
-  ReturnType<typeof keyChores> & ReturnType<typeof apiChores> & typeof NOTICE_CHORES
+  ReturnType<typeof keyChores> &
+    ReturnType<typeof apiChores> &
+    ReturnType<typeof updateChores> &
+    typeof NOTICE_CHORES
 >;
 
 export interface ChoreOptions {
   readonly settings: Settings;
   readonly paths: StackPaths;
-  /** For the faults of a monitors file. */
+  /** For the faults of a monitors file, and the progress of an update. */
   readonly terminal?: Pick<Terminal, 'say'>;
 }
 
