@@ -104,15 +104,17 @@ async function buildService(entry: string, inputs: Imports, options: Options): P
   await mkdir(dirname(file), { recursive: true });
   // V8 would copy a string literal, but a function's text is a slice of the source.
   const table = `String(()=>{/*\n${lines.join('\n')}\n*/})`;
-  const digest = createHash('sha256').update(table).digest('hex').slice(0, 16);
   const loader = await buildWithinBudget({
     ...options,
     entryPoints: [LOADER],
     format: 'iife',
     globalName: 'loader',
   });
+  const loaderText = loader.outputFiles[0]?.text ?? '';
+  // The loader decides the form of the cache.
+  const digest = createHash('sha256').update(loaderText).update(table).digest('hex').slice(0, 16);
   const call = `(${String(start)})(import.meta.url,loader.beginStart('${digest}'),${String(link)},${String(LAZY_BUILTINS)},${table})`;
-  await writeFile(file, `${loader.outputFiles[0]?.text}${call};\n`);
+  await writeFile(file, `${loaderText}${call};\n`);
   const files = Object.keys(metafile.inputs).filter((path) => !path.startsWith('library:'));
   return files.map((path) => join(ROOT, path));
 }

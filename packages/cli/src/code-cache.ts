@@ -80,7 +80,8 @@ function writeCache(folder: string, name: string, code: Buffer): void {
     for (const file of fs.readdirSync(folder).map((one) => path.join(folder, one))) {
       if (fs.statSync(file).mtimeMs < Date.now() - KEPT_MS) fs.unlinkSync(file);
     }
-    fs.writeFileSync(partial, Buffer.concat([code, checksum]), { mode: 0o600, flag: 'wx' });
+    fs.writeFileSync(partial, code, { mode: 0o600, flag: 'wx' });
+    fs.appendFileSync(partial, checksum);
     fs.renameSync(partial, path.join(folder, name));
   } catch {
     // A full disk, or a command that ran at the same time: the next run compiles again.

@@ -8,6 +8,7 @@ import type { Script } from 'node:vm';
 import { openCodeCache, type CodeCache } from './code-cache.ts';
 
 const v8 = process.getBuiltinModule('node:v8');
+const { isMainThread, isMarkedAsUntransferable } = process.getBuiltinModule('node:worker_threads');
 
 const QUIET_MS = 3_000;
 /** More than a start takes. A process that has used less may still be waiting for its database or its first job. */
@@ -31,7 +32,7 @@ const BUILTINS = [
  */
 const TURBOFAN = { off: '--turbo-filter=~', on: '--turbo-filter=*' };
 
-type Compiled = Map<string, readonly [source: string, code: Buffer]>;
+type Entry = readonly [name: string, compiled: readonly [source: string, code: Buffer]];
 
 /** Returns the value of a chunk's source, which `packed` has deflated and in base64. */
 type Evaluate = (name: string, sourceFile: string, packed: string) => unknown;
@@ -39,7 +40,6 @@ type Evaluate = (name: string, sourceFile: string, packed: string) => unknown;
 /** @public Called by the script that `scripts/build/services.ts` writes. */
 export function beginStart(digest: string): Evaluate {
   // V8's flags are those of the whole process.
-  const { isMainThread } = process.getBuiltinModule('node:worker_threads');
   if (isMainThread) loadBuiltins();
   let start = isMainThread ? new Start(digest, () => (start = null)) : null;
   return (name, sourceFile, packed): unknown => {
@@ -68,8 +68,10 @@ function loadBuiltins(): void {
 }
 
 class Start {
-  readonly compiled: Compiled;
+  readonly compiled: Map<Entry[0], Entry[1]>;
   readonly #cache: CodeCache | null;
+  /** The cache's file, of which `compiled` holds views. */
+  readonly #bytes: Buffer | undefined;
   readonly #loaded: { name: string; source: string; script: Script }[] = [];
   readonly #quiet: NodeJS.Timeout;
   readonly #ending: Generator<void>;
@@ -77,8 +79,8 @@ class Start {
   constructor(digest: string, onEnd: () => void) {
     v8.setFlagsFromString(TURBOFAN.off);
     this.#cache = openCodeCache(digest, String(v8.cachedDataVersionTag()));
-    const bytes = this.#cache?.read();
-    this.compiled = (bytes === undefined ? new Map() : v8.deserialize(bytes)) as Compiled;
+    this.#bytes = this.#cache?.read();
+    this.compiled = new Map(this.#bytes && readEntries(this.#bytes));
     this.#ending = this.#end(onEnd);
     this.#quiet = setTimeout(this.#onQuiet, QUIET_MS).unref();
     process.once('exit', this.#endAtOnce);
@@ -107,15 +109,41 @@ class Start {
   *#end(onEnd: () => void): Generator<void> {
     onEnd();
     const misses = this.#loaded.filter(({ script }) => script.cachedDataRejected !== false);
-    if (this.#cache !== null && misses.length > TOLERATED_MISSES) {
-      for (const { name, source, script } of this.#loaded) {
-        this.compiled.set(name, [source, script.createCachedData()]);
-        yield;
-      }
-      this.#cache.write(v8.serialize(this.compiled));
-    }
+    if (this.#cache !== null && misses.length > TOLERATED_MISSES) yield* this.#write(this.#cache);
+    if (this.#bytes !== undefined) free(this.#bytes);
     // Last, because compiled code is valid only with the flags under which it was written.
     v8.setFlagsFromString(TURBOFAN.on);
     process.off('exit', this.#endAtOnce);
   }
+
+  /** Entries of earlier starts stay. A null ends the list. */
+  *#write(cache: CodeCache): Generator<void> {
+    const serializer = new v8.DefaultSerializer();
+    serializer.writeHeader();
+    for (const { name, source, script } of this.#loaded) {
+      const code = script.createCachedData();
+      serializer.writeValue([name, [source, code]] satisfies Entry);
+      // At once, so that the next takes its place: together they would leave holes in the C library's heap.
+      free(code);
+      this.compiled.delete(name);
+      yield;
+    }
+    for (const entry of this.compiled) serializer.writeValue(entry);
+    serializer.writeValue(null);
+    const bytes = serializer.releaseBuffer();
+    cache.write(bytes);
+    free(bytes);
+  }
+}
+
+function* readEntries(bytes: Buffer): Generator<Entry> {
+  const deserializer = new v8.DefaultDeserializer(bytes);
+  deserializer.readHeader();
+  for (let entry; (entry = deserializer.readValue() as Entry | null) !== null; ) yield entry;
+}
+
+/** A coordinator's cache has 25 MB, and a calm process runs no full collection for minutes. */
+function free({ buffer }: Buffer): void {
+  // Node's pool of small buffers is marked.
+  if (!isMarkedAsUntransferable(buffer)) (buffer as ArrayBuffer).transfer(0);
 }
