@@ -13,7 +13,6 @@ import {
   describeRoutes,
   documentOf,
 } from '../../packages/coordinator/src/api/http/openapi/document.ts';
-import { installProblems } from '../../packages/coordinator/src/api/http/problems.ts';
 import { Calm } from '../../packages/coordinator/src/platform/runtime/calm.ts';
 import { ROOT } from '../steps.mjs';
 
@@ -36,8 +35,6 @@ const context = new Proxy(known, { get: (_known, name) => known[name] ?? idle })
 
 const app = Fastify();
 app.setValidatorCompiler(() => () => true);
-app.setSerializerCompiler(() => JSON.stringify);
-installProblems(app, idle, settings.apiLimits);
 describeRoutes(app);
 await addRoutes(app, context, idle);
 await app.ready();

@@ -61,8 +61,6 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
     clientErrorHandler: handleClientError,
   }).withTypeProvider<TypeBoxTypeProvider>();
   app.setValidatorCompiler(({ schema, httpPart }) => validatorOf(schema as TSchema, httpPart));
-  // Response schemas are documentation only: the handler's value is sent unchanged.
-  app.setSerializerCompiler(() => (value) => JSON.stringify(value));
   readBodies(app, apiLimits);
   installProblems(app, context.log, apiLimits);
   const guard = new Guard({ ...context, database: context.backgroundDatabase, policy: POLICY });

@@ -3,7 +3,7 @@ import {
   keepParts,
   ERROR_CATALOGUE,
   TrustMonitorError,
-  Problem,
+  type Problem,
   describeExcess,
   isTrustMonitorError,
 } from '@trustmonitor/protocol';
@@ -19,10 +19,6 @@ import { notFound } from '../../platform/runtime/input-errors.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 
 const MEDIA_TYPE = 'application/problem+json';
-const PROBLEM_RESPONSE = {
-  description: 'An error with a stable code (RFC 9457)',
-  content: { 'application/problem+json': { schema: Problem } },
-};
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const BUSY_SECONDS = 2;
 const DOCS = 'https://trustmonitor.dev/errors';
@@ -77,13 +73,6 @@ export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLi
       log.error({ err: error, requestId: request.id, url: loggedUrl(request) }, 'request failed');
     }
     return sendProblem(problem, reply);
-  });
-  // Documents each route's error response, and whether it needs a token.
-  app.addHook('onRoute', ({ schema, config }) => {
-    if (schema === undefined) return;
-    const documented = schema.response as Record<string, unknown> | undefined;
-    schema.response = { ...documented, default: PROBLEM_RESPONSE };
-    if (config?.scope === 'public') schema.security = [];
   });
   app.setNotFoundHandler(({ method, url }, reply) => {
     // RFC 9110 section 15.5.6.

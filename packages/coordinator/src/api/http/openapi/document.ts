@@ -1,6 +1,7 @@
 /** The OpenAPI 3.1 document, generated from the validation schemas. */
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
-import type { FastifyInstance } from 'fastify';
+import { Problem } from '@trustmonitor/protocol';
+import type { FastifyInstance, FastifySchema } from 'fastify';
 import { COORDINATOR_VERSION } from '../../../platform/runtime/version.ts';
 import { scopeOf } from '../access/auth.ts';
 import { findAudience } from './audience.ts';
@@ -34,6 +35,24 @@ const ROUTES_AT_ONCE = 2;
 /** What the current call of `app.swagger()` describes. It is synchronous, and too slow for all routes at once. */
 const call: { from: number; seen: number; document?: unknown } = { from: 0, seen: 0 };
 
+/**
+ * Where a route's schema keeps its responses. They are documentation only, so Fastify does not get them: in V8, an object
+ * with the key 200 takes 2.6 kB, and Fastify would keep a second one for each route.
+ */
+const RESPONSES = Symbol('responses');
+type Described = FastifySchema & { [RESPONSES]?: [status: string, response: unknown][] };
+
+const PROBLEM_RESPONSE = {
+  description: 'An error with a stable code (RFC 9457)',
+  content: { 'application/problem+json': { schema: Problem } },
+};
+
+function withResponses(schema: Described | undefined): FastifySchema {
+  if (schema === undefined) return {};
+  const response = { ...Object.fromEntries(schema[RESPONSES] ?? []), default: PROBLEM_RESPONSE };
+  return { ...schema, response };
+}
+
 export const SWAGGER: FastifyDynamicSwaggerOptions = {
   openapi: {
     openapi: '3.1.0',
@@ -49,7 +68,7 @@ export const SWAGGER: FastifyDynamicSwaggerOptions = {
   },
   transform({ schema, url }) {
     const position = (call.seen += 1) - call.from;
-    return { schema: position > 0 && position <= ROUTES_AT_ONCE ? schema : { hide: true }, url };
+    return { schema: position > 0 && position <= ROUTES_AT_ONCE ? withResponses(schema) : { hide: true }, url };
   },
   transformObject(made) {
     call.document = 'openapiObject' in made && made.openapiObject;
@@ -72,11 +91,14 @@ async function collectRoutes(app: FastifyInstance): Promise<Document> {
   }
 }
 
-/** Call before routes are added, so that their scopes are documented. */
+/** Call before routes are added, so that their responses and scopes are documented. */
 export function describeRoutes(app: FastifyInstance): void {
   app.addHook('onRoute', (route) => {
     const { schema, config, method } = route;
     if (schema === undefined) return;
+    if (schema.response) (schema as Described)[RESPONSES] = Object.entries(schema.response);
+    schema.response = undefined;
+    if (config?.scope === 'public') schema.security = [];
     const scope = scopeOf(String(method), config?.scope);
     if (scope === 'public' || scope === 'token') return;
     const described = schema as { 'x-required-scope'?: string; headers?: unknown };
