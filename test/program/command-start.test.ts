@@ -95,3 +95,13 @@ test('a cached command still loads the parts that its last run did not use', () 
   expect(stderr).toContain('has no valid CSS selector');
   expect(status).toBe(2);
 });
+
+test('`server run`, which stays for months, loads from the same script as the short commands', () => {
+  const { caches } = scratch();
+  const { stdout } = spawnSync(process.execPath, [CLI, 'server', 'run', '--help'], {
+    env: { TMPDIR: dirname(caches) },
+    encoding: 'utf8',
+  });
+  expect(stdout).toContain('Usage: trustmonitor server run [options]');
+  expect(fs.readdirSync(caches)).toEqual([expect.stringMatching(/-server-run$/)]);
+});
