@@ -6,4 +6,6 @@ export function tuneHeap(): void {
   setFlagsFromString('--heap-growing-percent=40');
   // After a few long turns, V8 would allocate a turn's objects among the old ones, where only a full collection frees them.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  // Baseline code for the many functions that run now and then takes 6 MB, and saves no CPU time. Hot ones are still optimized.
+  setFlagsFromString('--no-sparkplug');
 }
