@@ -139,7 +139,7 @@ class Start {
 function* readEntries(bytes: Buffer): Generator<Entry> {
   const deserializer = new v8.DefaultDeserializer(bytes);
   deserializer.readHeader();
-  for (let entry; (entry = deserializer.readValue() as Entry | null) !== null; ) yield entry;
+  for (let entry; (entry = deserializer.readValue() as Entry | null) !== null;) yield entry;
 }
 
 /** A coordinator's cache has 25 MB, and a calm process runs no full collection for minutes. */

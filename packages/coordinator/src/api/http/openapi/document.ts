@@ -68,7 +68,10 @@ export const SWAGGER: FastifyDynamicSwaggerOptions = {
   },
   transform({ schema, url }) {
     const position = (call.seen += 1) - call.from;
-    return { schema: position > 0 && position <= ROUTES_AT_ONCE ? withResponses(schema) : { hide: true }, url };
+    return {
+      schema: position > 0 && position <= ROUTES_AT_ONCE ? withResponses(schema) : { hide: true },
+      url,
+    };
   },
   transformObject(made) {
     call.document = 'openapiObject' in made && made.openapiObject;
