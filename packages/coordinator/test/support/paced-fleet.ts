@@ -29,6 +29,8 @@ interface Options {
   readonly badAddress?: string;
   readonly ceiling?: number;
   readonly isUnpaced?: boolean;
+  /** How many probes a second the region's agent has the CPU for. More wait in its queue. */
+  readonly capacity?: (region: string) => number;
   /** Another coordinator has half of the monitors, and is asked for silence. */
   readonly peer?: (server: string, forMs: number) => void;
 }
@@ -54,10 +56,15 @@ export class PacedFleet {
   /** Signed failures, each of which an audit takes for downtime. */
   readonly failures: { monitor: string; atMs: number }[] = [];
   missedRounds = 0;
+  jobs = 0;
+  undecided = 0;
   readonly #options: Options;
   readonly #lastRoundAt = new Map<string, number>();
   readonly #taken = new Set<string>();
   readonly #events = new Map<string, (decisions: Decisions) => void>();
+  readonly #freeAt = new Map<string, number>();
+  /** Of the jobs that have waited in a queue. */
+  readonly #selfChecks = new Map<string, { queued: number; loopDelayUs: number }>();
   #eventsAt = new TimerHeap();
   #ids = 0;
 
@@ -140,11 +147,12 @@ export class PacedFleet {
     scheduler.pacer.observe(decisions, nowMs);
     this.missedRounds += decisions.counts.missedRounds;
     for (const { scheduled, effect } of decisions.asks)
-      for (const region of effect.regions) this.#probe(scheduled.definition.id, region, effect);
+      for (const region of effect.regions) this.#send(scheduled.definition.id, region, effect);
     for (const { effect } of decisions.endedHolds)
       for (const region of effect.regions) this.#release(effect.round + region);
     for (const { scheduled, effect } of decisions.rounds) {
       this.#lastRoundAt.set(scheduled.definition.id, nowMs);
+      if (effect.round.verdict === 'unknown') this.undecided += 1;
       this.closed.push({ monitor: scheduled.definition.id, openedAt: effect.round.openedAt });
     }
     for (const { scheduled, effect } of decisions.incidents)
@@ -170,9 +178,27 @@ export class PacedFleet {
     this.#eventsAt.set(id, atMs);
   }
 
-  #probe(monitor: string, region: string, { round, hold, expiresInMs, isCrowded }: Ask): void {
+  #send(monitor: string, region: string, ask: Ask): void {
+    this.jobs += 1;
+    const { round, at, expiresInMs } = ask;
     if (this.#taken.has(round + region)) return;
     this.#taken.add(round + region);
+    const costMs = 1_000 / (this.#options.capacity?.(region) ?? Infinity);
+    const startAt = costMs === 0 ? at : Math.max(at, this.#freeAt.get(region) ?? at);
+    if (startAt > at) {
+      const queued = Math.floor((startAt - at) / costMs);
+      // An agent starts four probes in a turn of its event loop.
+      const loopDelayUs = Math.min(queued, 4) * costMs * 1_000;
+      this.#selfChecks.set(round + region, { queued, loopDelayUs });
+    }
+    if (startAt >= at + expiresInMs) return;
+    this.#freeAt.set(region, startAt + costMs);
+    if (startAt <= this.nowMs) this.#probe(monitor, region, ask);
+    else this.#at(Math.ceil(startAt), () => this.#probe(monitor, region, ask));
+  }
+
+  #probe(monitor: string, region: string, ask: Ask): void {
+    const { round, hold, expiresInMs, isCrowded } = ask;
     const { nowMs } = this;
     const wanted = this.#options.redirects?.(nowMs) ?? 0;
     let [reply, redirects] = [this.#options.reply(monitor, nowMs), 0];
@@ -199,7 +225,7 @@ export class PacedFleet {
         redirects,
         reply === 'busy' ? 503 : null,
       );
-    if (isHeld) this.#at(Math.min(beatAt, nowMs + hold.forMs), vote, `held ${round}${region}`);
+    if (isHeld) this.#at(Math.min(beatAt, Math.max(doneAt, ask.at + hold.forMs)), vote, `held ${round}${region}`);
     else this.#at(doneAt, vote);
   }
 
@@ -223,7 +249,9 @@ export class PacedFleet {
       redirects: Array.from({ length: redirects }),
     };
     const failure = turnedAway ? { class: 'rate_limited' } : null;
-    const result = { v: 2, monitor, region, round, outcome: vote, failure, response };
+    const selfCheck = this.#selfChecks.get(round + region) ?? { queued: 0, loopDelayUs: 0 };
+    const seen = { outcome: vote, failure, response, selfCheck, durationMs: 20 };
+    const result = { v: 2, monitor, region, round, ...seen };
     const counted = effects.some(({ type }) => type === 'vote.counted');
     decisions.results.push({ result, counted } as never);
   }

@@ -1,8 +1,15 @@
-/** A FIFO queue of batches waiting for the loop, bounded by count and bytes. */
+/**
+ * A FIFO queue of batches waiting for the loop, bounded by count and bytes.
+ *
+ * Agents resend a batch until it has a receipt. A slow loop would verify and store each copy, and so become slower.
+ * So a copy is left out while the batch waits or is being committed.
+ */
+
 /** The fields of a batch that the queue needs; `message` is its raw bytes. */
 export interface Waiting {
   readonly agent: string;
-  readonly message: { readonly length: number };
+  readonly shard: number;
+  readonly message: Uint8Array;
   readonly arrivedAtMs: number;
 }
 
@@ -19,6 +26,7 @@ const NOTHING: Bound = { batches: 0, bytes: 0 };
 export class Backlog<Batch extends Waiting> {
   readonly #batches: Batch[] = [];
   readonly #ofAgents = new Map<string, Bound>();
+  #taken: readonly Batch[] = [];
   #bytes = 0;
 
   get size(): number {
@@ -35,6 +43,8 @@ export class Backlog<Batch extends Waiting> {
     const ofAgent = this.#ofAgents.get(batch.agent) ?? NOTHING;
     if (!hasRoom({ batches: this.size, bytes: this.#bytes }, MOST)) return false;
     if (!hasRoom(ofAgent, MOST_OF_AGENT)) return false;
+    const isCopy = (one: Batch): boolean => isSameBatch(one, batch);
+    if (this.#batches.some(isCopy) || this.#taken.some(isCopy)) return true;
     this.#batches.push(batch);
     this.#note(batch, 1);
     return true;
@@ -51,7 +61,13 @@ export class Backlog<Batch extends Waiting> {
     }
     const taken = this.#batches.splice(0, count);
     for (const batch of taken) this.#note(batch, -1);
+    this.#taken = taken;
     return taken;
+  }
+
+  /** The batches that were taken have had their answer. A copy now means that it was lost. */
+  noteAnswered(): void {
+    this.#taken = [];
   }
 
   #note({ agent, message }: Batch, sign: 1 | -1): void {
@@ -62,6 +78,12 @@ export class Backlog<Batch extends Waiting> {
     else this.#ofAgents.set(agent, now);
   }
 }
+
+const isSameBatch = (a: Waiting, b: Waiting): boolean =>
+  a.message.length === b.message.length &&
+  a.agent === b.agent &&
+  a.shard === b.shard &&
+  Buffer.compare(a.message, b.message) === 0;
 
 function hasRoom(now: Bound, most: Bound): boolean {
   return now.batches < most.batches && now.bytes < most.bytes;

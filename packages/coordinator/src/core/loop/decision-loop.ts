@@ -240,6 +240,7 @@ export class DecisionLoop {
       const slow = setTimeout(() => this.#deps.leases.wake(), SLOW_TURN_MS);
       await runTurnSafely(this.#gather(), this.#deps).finally(() => clearTimeout(slow));
       this.#turnSince = null;
+      this.#backlog.noteAnswered();
       const nextDueAt = this.#deps.scheduler.nextDueAt ?? Infinity;
       if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();
     }

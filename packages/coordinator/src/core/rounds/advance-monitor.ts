@@ -50,6 +50,7 @@ export function noteOverdue(
 ): void {
   const scheduled = scheduler.get(monitor);
   if (scheduled === undefined || decisions.read(scheduled).state.round?.id !== round) return;
+  if (scheduler.pacer.isOverloaded(monitor)) return;
   decisions.apply(scheduled, { type: 'hurry', at: nowMs, isOverdue: true });
   scheduler.pacer.noteOverdue(monitor, round);
 }
@@ -65,14 +66,15 @@ function openWhenAdmitted(
   const { state, nextTickAt } = decisions.read(scheduled);
   const awaitsAbilities = deps.exclusions.awaitsAbilities?.(definition) === true;
   const chosen = chooseRegions(definition, deps.enrolled, deps.exclusions);
-  const regions = chosen.members.length;
-  const countAsked = (restraint: Restraint): number => (rotates(state, restraint) ? 1 : regions);
+  const { members } = chosen;
+  const countAsked = (restraint: Restraint): number =>
+    rotates(state, restraint) ? 1 : members.length;
   const admission =
     state.round === null && !awaitsAbilities
-      ? deps.scheduler.pacer.admit({ definition, state, nextTickAt, regions, countAsked }, nowMs)
+      ? deps.scheduler.pacer.admit({ definition, state, nextTickAt, members, countAsked }, nowMs)
       : UNPACED;
   if (admission === null) return;
-  if (nextTickAt <= nowMs) scheduleNextTick(decisions, scheduled, nowMs, admission.waitedMs);
+  if (nextTickAt <= nowMs) scheduleNextTick(decisions, scheduled, nowMs, admission);
   if (awaitsAbilities) postponeRound(decisions, scheduled, nowMs + AWAIT_ABILITIES_MS);
   else openRound(decisions, scheduled, { ...chosen, admission }, nowMs, deps);
 }
@@ -108,7 +110,7 @@ function prepareConfirmingRound(
 ): Excluded & { spare?: Uuid7 } {
   const { state } = decisions.read(scheduled);
   const idAt = spareIdAt(state, Math.max(nowMs, state.clock));
-  if (idAt === null) return {};
+  if (idAt === null || scheduler.pacer.isOverloaded(scheduled.definition.id)) return {};
   if (!hasAskedEarly(state)) {
     if (decisions.askedEarly + 1 > scheduler.roomForConfirmingRounds) return {};
     decisions.askedEarly += 1;
@@ -121,12 +123,12 @@ function scheduleNextTick(
   decisions: Decisions,
   scheduled: ScheduledMonitor,
   nowMs: number,
-  waitedMs: number,
+  { waitedMs, isLate }: Admission,
 ): void {
   const { id, intervalMs } = scheduled.definition;
   const { state, nextTickAt: tickAt, attempts } = decisions.read(scheduled);
   // A round that waits for its server is not late, and a monitor has no checks to miss before its first.
-  decisions.ticks.push(Math.min(nowMs, tickAt + waitedMs));
+  decisions.ticks.push(isLate === true ? tickAt : Math.min(nowMs, tickAt + waitedMs));
   const dueAt = state.verdict === null ? tickAt + waitedMs : tickAt;
   decisions.counts.missedRounds += missedTicks(intervalMs, dueAt, nowMs);
   const nextTickAt = nextTick(id, intervalMs, nowMs);

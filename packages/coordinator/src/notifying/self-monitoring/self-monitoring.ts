@@ -1,6 +1,6 @@
 /** Composes what a coordinator knows about its own state. */
 import { ShortageWatch } from '@trustmonitor/tracing';
-import { isEphemeral } from '@trustmonitor/protocol';
+import { isEphemeral, type Shortage } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Refusal } from '../../core/loop/refusals.ts';
@@ -104,7 +104,7 @@ export class SelfMonitoring implements OwnState {
     const { name, roster, keyRings } = this.#deps;
     const startedAtMs = this.#startedAtMs;
     return [
-      { name: `coordinator ${name}`, startedAtMs, shortages: this.#shortages.current },
+      { name: `coordinator ${name}`, startedAtMs, shortages: this.#listShortages() },
       ...keyRings.voters.map(({ agent }) => ({
         name: `agent ${agent}`,
         startedAtMs: roster.status(agent)?.startedAtMs ?? 0,
@@ -117,10 +117,16 @@ export class SelfMonitoring implements OwnState {
     ];
   }
 
+  #listShortages(): readonly Shortage[] {
+    const { loop, clock } = this.#deps;
+    const ofAgents = loop().monitors.pacer.findShortage(clock());
+    return ofAgents === null ? this.#shortages.current : [...this.#shortages.current, ofAgents];
+  }
+
   /** Null while the self-check starts: its predecessor's signing problem may well go on. */
   #state(): CoordinatorState | null {
     const { failing, isOnlyUnsigned, isStarting } = this.check;
-    const shortages = this.#shortages.current;
+    const shortages = this.#listShortages();
     if (isStarting && !shortages.some(({ kind }) => kind === 'disk')) return null;
     return {
       startedAtMs: this.#startedAtMs,

@@ -4,7 +4,7 @@ import { Backlog, type Waiting } from '../../../src/core/loop/backlog.ts';
 const batch = (arrivedAtMs: number, bytes = 10, agent = `agent-${arrivedAtMs}`) => ({
   agent,
   shard: 0,
-  message: new Uint8Array(bytes),
+  message: Buffer.alloc(bytes, `${arrivedAtMs} `),
   arrivedAtMs,
 });
 
@@ -15,6 +15,19 @@ test('returns batches in order and tracks the oldest remaining one', () => {
   expect(backlog.take(2, 1_000).map(({ arrivedAtMs }) => arrivedAtMs)).toEqual([1, 2]);
   expect(backlog.oldestAtMs).toBe(3);
   expect(backlog.size).toBe(1);
+});
+
+test('leaves out the copies of a batch until it has been answered', () => {
+  const backlog = new Backlog<Waiting>();
+  const send = (): boolean => backlog.add(batch(1));
+  expect([send(), send(), backlog.size]).toEqual([true, true, 1]);
+  backlog.take(10, 1_000);
+  expect([send(), backlog.size]).toEqual([true, 0]);
+  backlog.noteAnswered();
+  expect([send(), backlog.size]).toEqual([true, 1]);
+  backlog.add(batch(2, 10, 'agent-1'));
+  backlog.add(batch(1, 10, 'agent-2'));
+  expect(backlog.size).toBe(3);
 });
 
 test('is bounded in number', () => {

@@ -1,8 +1,9 @@
 /** What the pacer knows of one monitor, and the place of its round in a queue. */
-import { decodeType, type Monitor } from '@trustmonitor/protocol';
+import { decodeType, MINUTE_MS, type Member, type Monitor } from '@trustmonitor/protocol';
 import { confirmsChange, type MonitorState } from '@trustmonitor/quorum';
 import { isTick, nextTick } from '../schedule.ts';
 import { nameEndpoint, type Endpoint } from './endpoint.ts';
+import type { Capacity } from './capacity.ts';
 import type { Gate } from './gate.ts';
 import type { Server } from './server.ts';
 
@@ -16,7 +17,7 @@ export interface DueRound {
   readonly definition: Monitor;
   readonly state: MonitorState;
   readonly nextTickAt: number;
-  readonly regions: number;
+  readonly members: readonly Member[];
   /** How many of them it asks first. */
   readonly countAsked: (restraint: Restraint) => number;
 }
@@ -46,6 +47,8 @@ export interface PacedMonitor {
   readonly isHttp: boolean;
   /** Null until its name is resolved. */
   server: Server | null;
+  /** Of its latest round's regions. */
+  capacity: Capacity | null;
   /** Checks a second while it is up, and the requests that its server's need has for them. */
   checksPerSecond: number;
   need: number;
@@ -87,6 +90,7 @@ export function createPaced(
     name: nameEndpoint(endpoint),
     isHttp: ['http', 'journey'].includes(decodeType(check)),
     server: null,
+    capacity: null,
     checksPerSecond: 1_000 / intervalMs,
     need: 0,
     regions,
@@ -165,6 +169,10 @@ export function placeOf(
   if (rank !== RANKS.extra) return rank * RANK_SPAN + sinceMs;
   return rank * RANK_SPAN + (incident === null ? RANK_SPAN - tickAt : 0);
 }
+
+/** While agents are overloaded, rounds take turns. A shorter interval goes first, but cannot keep a long one waiting. */
+export const placeInOverload = ({ sinceMs }: Wait, { intervalMs }: Monitor): number =>
+  sinceMs + Math.min(intervalMs, MINUTE_MS);
 
 /** Whether the round at this place of a queue confirms a change, or was asked for. */
 export const isUrgentPlace = (place: number): boolean => place < RANKS.scheduled * RANK_SPAN;

@@ -13,7 +13,7 @@
  * own doing, and the server is slowed down (`limit.ts`), unless it fails at any rate (`failures.ts`).
  *
  * An open round never waits, so each probe has its whole timeout. Extra rounds come in thousands after an import or a
- * pause, so they first pass a gate that protects the agents.
+ * pause, so they first pass a gate that protects the agents. While those are overloaded, scheduled rounds do too (`capacity.ts`).
  */
 import {
   checkKindOf,
@@ -22,10 +22,12 @@ import {
   type CheckDefinition,
   type Monitor,
   type Result,
+  type Shortage,
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import { TimerHeap } from '../timer-heap.ts';
+import { Capacity } from './capacity.ts';
 import {
   countRequests,
   isAddress,
@@ -47,6 +49,7 @@ import {
   isUrgentPlace,
   noteState,
   ON_TIME_MS,
+  placeInOverload,
   placeOf,
   rankRound,
   RANKS,
@@ -68,6 +71,8 @@ const MOST_UNUSED_NAMES = 1_000;
 
 export interface Admission extends Restraint {
   readonly waitedMs: number;
+  /** Its agents are overloaded, so that wait has made it late. */
+  readonly isLate?: boolean;
   /** A refusal of the round may be our own doing. */
   readonly isCrowded: boolean;
   /** Its votes should not wait in their agents. */
@@ -109,6 +114,7 @@ export class Pacer {
   readonly #agents = new ExtraGate('agents', () =>
     Math.max(AGENTS.perSecond, this.#monitors.size / AGENTS.allWithinSeconds),
   );
+  readonly #capacities = new Map<string, Capacity>();
   /** When the gates that have a queue can admit a round. */
   readonly #freeAt = new TimerHeap();
   #edits = 0;
@@ -210,6 +216,17 @@ export class Pacer {
     );
   }
 
+  /** Whether the monitor's agents are overloaded. A late answer then says nothing about its target. */
+  isOverloaded(id: string): boolean {
+    return this.#monitors.get(id)?.capacity?.isLimited === true;
+  }
+
+  /** Why checks are late, if that is for overloaded agents. */
+  findShortage(nowMs: number): Shortage | null {
+    const all = this.#capacities.values().map((one) => one.findShortage(nowMs));
+    return all.find((one) => one !== null) ?? null;
+  }
+
   /** Takes up what was stored, unless this pacer knows better. */
   recall(stored: readonly LimitedMonitor[]): void {
     const { limits } = this.#around;
@@ -227,12 +244,15 @@ export class Pacer {
 
   /** Null if the round may not open now. It is then queued. */
   admit(round: DueRound, nowMs: number): Admission | null {
-    const { definition, state, regions, countAsked } = round;
+    const { definition, state, members, countAsked } = round;
     const monitor = this.#monitors.get(definition.id);
     if (monitor === undefined) return UNPACED;
     this.#dequeue(monitor);
-    this.#regions = regions;
-    noteState(monitor, definition, state, regions);
+    this.#regions = members.length;
+    noteState(monitor, definition, state, members.length);
+    const names = `regions ${members.map(({ region }) => region).join(', ')}`;
+    const capacity = this.#capacities.getOrInsertComputed(names, (key) => new Capacity(key));
+    monitor.capacity = capacity;
     this.#follow(monitor);
     const { id, server } = monitor;
     const wait = (monitor.wait ??= beginWait(definition, nowMs));
@@ -259,7 +279,13 @@ export class Pacer {
     };
     const followsOthers = server?.isCrowded(requests, nowMs) ?? this.#monitors.size > 1;
     const isCrowded = monitor.isHttp && !(isBelieved || isAlone) && followsOthers;
-    if (rank === RANKS.extra && !wait.hasPassedAgents) {
+    const isLate = capacity.isLimited && rank >= RANKS.scheduled;
+    if (isLate && !wait.hasPassedAgents) {
+      const place = placeInOverload(wait, definition);
+      const probes = { ...demand, place, requests: asked, dueAtMs: wait.sinceMs };
+      if (!this.#pass(capacity, probes, wait, nowMs)) return null;
+      wait.hasPassedAgents = true;
+    } else if (rank === RANKS.extra && !wait.hasPassedAgents) {
       if (!this.#pass(this.#agents, { ...demand, requests: 1 }, wait, nowMs)) return null;
       wait.hasPassedAgents = true;
     }
@@ -273,7 +299,7 @@ export class Pacer {
     monitor.isRequested = false;
     monitor.wait = null;
     const isAwaited = mayPage && server?.failures.awaitsPass === true;
-    return { waitedMs, isSparing, isAlone, isCrowded, isAwaited, apartMs };
+    return { waitedMs, isLate, isSparing, isAlone, isCrowded, isAwaited, apartMs };
   }
 
   /** Whether one region may test the check now. It has asked for `waitedMs`, and is in no queue. */
@@ -304,7 +330,7 @@ export class Pacer {
     const called: string[] = [];
     for (const key of this.#freeAt.takeDue(nowMs, limit)) {
       const gate = [this.#unknown, this.#agents].find((one) => one.key === key);
-      const server = gate ?? this.#servers.get(key);
+      const server = gate ?? this.#servers.get(key) ?? this.#capacities.get(key);
       if (server === undefined) continue;
       called.push(...server.takeReady(nowMs, limit - called.length));
       this.#scheduleCall(server, nowMs);
@@ -345,11 +371,13 @@ export class Pacer {
       const monitor = counted ? this.#monitors.get(result.monitor) : undefined;
       if (monitor !== undefined) this.#learn(monitor, result, nowMs);
     }
+    if (results.length > 0) for (const one of this.#capacities.values()) one.adjust(nowMs);
     if (this.#lastSeen.size > 2 * this.#monitors.size + MOST_UNUSED_NAMES) this.#dropUnusedNames();
   }
 
   #learn(monitor: PacedMonitor, vote: Result, nowMs: number): void {
     const { endpoint, name } = monitor;
+    monitor.capacity?.noteVote(vote);
     const address = readAddress(vote);
     if (address !== undefined) this.#lastSeen.set(name, `${address} ${endpoint.port}`);
     else if ((vote.outcome !== 'abstain' || isRefused(vote)) && !this.#lastSeen.has(name))
