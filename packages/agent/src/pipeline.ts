@@ -138,7 +138,7 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
   await bus.flush().catch(() => undefined);
 
   return async () => {
-    for (const part of [jobs, repeats]) part.stop();
+    await jobs.stop();
     queue.close();
     await finishesWithin(PROBE_GRACE_MS, queue.idle());
     runner.abandon();

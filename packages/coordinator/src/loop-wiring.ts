@@ -50,7 +50,7 @@ interface LoopDeps {
   readonly roster: QuarantineDeps['roster'] &
     JobSenderDeps['roster'] &
     WarningEvaluatorDeps['roster'] &
-    Pick<AgentRoster, 'listReporting' | 'hearsMostRegions'>;
+    Pick<AgentRoster, 'listReporting' | 'hearsMostRegions' | 'hasOlderAgent'>;
   readonly unstoredWarnings: NonNullable<WarningEvaluatorDeps['unstored']>;
   readonly push: PushVoter | null;
   readonly borrowed: BorrowedPlaces;
@@ -306,6 +306,7 @@ function createLoop(
     heartbeats,
     exclusions: quarantine,
     listReporting: () => roster.listReporting(),
+    maySendEarly: () => !roster.hasOlderAgent(),
     brake,
     recoveries: features.recoveries,
     secondOpinions,

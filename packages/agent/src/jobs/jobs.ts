@@ -1,4 +1,4 @@
-/** From the broker to the queue: parsed -> admitted -> queued, or refused and counted. */
+/** From the broker to the queue: parsed -> due -> admitted -> queued, or refused and counted. */
 import { onDirectJob, onJob, onStandingJobs, type Bus, type OnMalformed } from '@trustmonitor/bus';
 import type { ShortJob } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -6,6 +6,7 @@ import { limitLog } from '../log-limit.ts';
 import type { NetworkClock } from '../vitals/clock.ts';
 import { admit, type AdmittedJob, type OwnJob } from './admit.ts';
 import type { Drained } from './drained.ts';
+import { EarlyJobs, findWaitMs } from './early-jobs.ts';
 import { createKnownChecks, type KnownChecks } from './known-checks.ts';
 import { createSeenRounds } from './seen-rounds.ts';
 import type { Repeats } from './repeats.ts';
@@ -23,7 +24,7 @@ export interface JobIntake {
   readonly attest: { endHold(round: string): void };
   /** Requests full jobs for these monitors. */
   readonly requestChecks: (monitors: readonly string[]) => void;
-  readonly repeats: Pick<Repeats, 'take' | 'isCutOff' | 'noteContact'>;
+  readonly repeats: Pick<Repeats, 'take' | 'isCutOff' | 'noteContact' | 'stop'>;
   readonly sendKeepalive: () => void;
   /** A drained agent leaves its region's queue group. */
   readonly drained: Pick<Drained, 'follow'>;
@@ -34,14 +35,21 @@ export interface JobIntake {
 const ALREADY_VERIFIED: Pick<KnownChecks, 'matches'> = { matches: () => true };
 
 /** Takes jobs until stopped, except while drained. */
-export function takeJobs(intake: JobIntake): { run(job: OwnJob): void; stop(): void } {
+export function takeJobs(intake: JobIntake): { run(job: OwnJob): void; stop(): Promise<void> } {
   const { bus, network, region, clock } = intake;
   const limited = limitLog(intake.log);
   const seen = createSeenRounds();
   const known = createKnownChecks();
+  const early = new EarlyJobs();
 
   function handle(job: OwnJob, checks: typeof ALREADY_VERIFIED): void {
     if (job.isRepeated !== true) noteContact(intake);
+    const waitMs = findWaitMs(job, clock.coordinatorNow(job.coordinator));
+    if (waitMs > 0) early.startAfter(waitMs, () => begin(job, checks));
+    else begin(job, checks);
+  }
+
+  function begin(job: OwnJob, checks: typeof ALREADY_VERIFIED): void {
     if (job.unrecorded !== true && !intake.canReport()) {
       limited(
         'no_room',
@@ -96,6 +104,8 @@ export function takeJobs(intake: JobIntake): { run(job: OwnJob): void; stop(): v
     stop() {
       isStopped = true;
       settle(true);
+      intake.repeats.stop();
+      return early.started();
     },
   };
 }

@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { connectBus, createNkeySeed, publicNkey, sendShortJobs, type Bus } from '@trustmonitor/bus';
 import {
   formatTimestamp,
+  parseTimestamp,
   type CheckDefinition,
   type Job,
   type Result,
@@ -11,6 +12,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { admit, wasHeldUp } from '../../src/jobs/admit.ts';
 import { Drained } from '../../src/jobs/drained.ts';
+import { EarlyJobs, findWaitMs } from '../../src/jobs/early-jobs.ts';
 import { createKnownChecks } from '../../src/jobs/known-checks.ts';
 import { createSeenRounds } from '../../src/jobs/seen-rounds.ts';
 import { httpCheck, logTo, startNetwork, type LogLine, type TestNetwork } from '../kit/network.ts';
@@ -335,5 +337,32 @@ describe('a drained agent', () => {
     drained.update(true);
     drained.update(false);
     expect(seen).toEqual([true, false]);
+  });
+});
+
+describe('a job that is sent early', () => {
+  test('is probed at its time', async () => {
+    const startMs = Date.now() + 1_000;
+    const job = send(httpCheck(target.url), { issuedAt: formatTimestamp(startMs), leadMs: 1_000 });
+    const [result] = await arrived(job.round);
+    // The agent knows the coordinator's clock only to within a round trip.
+    expect(parseTimestamp(result!.startedAt)).toBeGreaterThan(startMs - 500);
+  });
+
+  test.each([
+    ['for the rest of its lead', { leadMs: 900 }, -300, 300],
+    ['for its lead while the clock is unknown', { leadMs: 900 }, null, 900],
+    ['no longer for a clock that is behind', { leadMs: 900 }, -60_000, 900],
+    ['no longer than any job may', { leadMs: 60_000 }, -60_000, 1_100],
+    ['not without a lead', {}, -300, 0],
+  ])('waits %s', (_name, lead, coordinatorNow, waitMs) => {
+    expect(findWaitMs({ issuedAt: formatTimestamp(0), ...lead }, coordinatorNow)).toBe(waitMs);
+  });
+
+  test('starts before its agent stops', async () => {
+    const [early, started] = [new EarlyJobs(), [] as number[]];
+    for (const waitMs of [20, 5]) early.startAfter(waitMs, () => started.push(waitMs));
+    await early.started();
+    expect(started).toHaveLength(2);
   });
 });

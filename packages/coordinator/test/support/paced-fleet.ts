@@ -1,13 +1,25 @@
 /** The real scheduler, pacer and engine in simulated time, with agents that check servers which may limit their rate. */
-import { fnv1a, makeUuid7, RESULT_BEAT_MS, type Monitor } from '@trustmonitor/protocol';
+import {
+  fnv1a,
+  LONGEST_LEAD_MS,
+  makeUuid7,
+  RESULT_BEAT_MS,
+  type Monitor,
+} from '@trustmonitor/protocol';
 import { suspend } from '@trustmonitor/quorum';
-import { advanceMonitor, noteOverdue } from '../../src/core/rounds/advance-monitor.ts';
+import {
+  advanceMonitor,
+  noteOverdue,
+  openUpcoming,
+} from '../../src/core/rounds/advance-monitor.ts';
 import { Decisions } from '../../src/core/rounds/decisions.ts';
 import type { Ask } from '../../src/core/rounds/effects.ts';
-import { Pacer, UNPACED } from '../../src/core/rounds/pacing/pacer.ts';
+import { UNPACED } from '../../src/core/rounds/pacing/paced-monitor.ts';
+import { Pacer } from '../../src/core/rounds/pacing/pacer.ts';
 import { Scheduler } from '../../src/core/rounds/scheduler.ts';
 import { TimerHeap } from '../../src/core/rounds/timer-heap.ts';
 import { SecretBox } from '../../src/platform/runtime/secret-box.ts';
+import { TICK_MS } from '../../src/platform/runtime/tick.ts';
 import { monitorOf, T0 } from './scheduled.ts';
 
 /** `busy` is a 503, from a limit or from a site that fails. */
@@ -57,6 +69,8 @@ export class PacedFleet {
   readonly failures: { monitor: string; atMs: number }[] = [];
   missedRounds = 0;
   jobs = 0;
+  /** Those that sent jobs. */
+  turns = 0;
   undecided = 0;
   readonly #options: Options;
   readonly #lastRoundAt = new Map<string, number>();
@@ -67,6 +81,7 @@ export class PacedFleet {
   readonly #selfChecks = new Map<string, { queued: number; loopDelayUs: number }>();
   #eventsAt = new TimerHeap();
   #ids = 0;
+  #lookAheadAt = 0;
 
   constructor(options: Options) {
     this.#options = options;
@@ -100,6 +115,7 @@ export class PacedFleet {
     for (;;) {
       const dueAt = Math.min(
         this.scheduler.nextDueAt ?? untilMs,
+        this.#lookAheadAt,
         this.#eventsAt.earliest ?? untilMs,
       );
       this.nowMs = Math.max(this.nowMs, Math.min(dueAt, untilMs));
@@ -143,6 +159,12 @@ export class PacedFleet {
     };
     const due = scheduler.takeDue(nowMs, 500);
     for (const id of due) advanceMonitor(decisions, id, nowMs, deps);
+    if (nowMs >= this.#lookAheadAt) {
+      this.#lookAheadAt = nowMs + TICK_MS;
+      const upcoming = scheduler.listUpcoming(nowMs + LONGEST_LEAD_MS);
+      for (const id of upcoming) openUpcoming(decisions, id, nowMs, deps);
+    }
+    if (decisions.asks.length > 0) this.turns += 1;
     for (const [id, progress] of decisions.states) scheduler.adopt(id, progress);
     scheduler.pacer.observe(decisions, nowMs);
     this.missedRounds += decisions.counts.missedRounds;
@@ -225,7 +247,12 @@ export class PacedFleet {
         redirects,
         reply === 'busy' ? 503 : null,
       );
-    if (isHeld) this.#at(Math.min(beatAt, Math.max(doneAt, ask.at + hold.forMs)), vote, `held ${round}${region}`);
+    if (isHeld)
+      this.#at(
+        Math.min(beatAt, Math.max(doneAt, ask.at + hold.forMs)),
+        vote,
+        `held ${round}${region}`,
+      );
     else this.#at(doneAt, vote);
   }
 

@@ -60,8 +60,15 @@ const ASKED_FOR_BY_PREVIOUS = [
 /** The settings `onlyHttp1` and `plainHello`, the subject `tls.keyExchange`, and methods such as PROPFIND. */
 const BROWSER_CLIENT = 'browser-client';
 
+/** It waits for the start of a job that has `leadMs`. */
+const JOB_LEAD = 'job-lead';
+
 /** Add what an agent of the previous release cannot do. */
-export const AGENT_ABILITIES: readonly string[] = [...ASKED_FOR_BY_PREVIOUS, BROWSER_CLIENT];
+export const AGENT_ABILITIES: readonly string[] = [
+  ...ASKED_FOR_BY_PREVIOUS,
+  BROWSER_CLIENT,
+  JOB_LEAD,
+];
 
 /** The abilities without which an agent would drop the check, or run it wrongly. */
 export const abilitiesFor = (

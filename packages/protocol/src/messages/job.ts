@@ -22,6 +22,9 @@ export const HOLD_STEP_MS = 500;
 /** A held result leaves at the next multiple of this on the coordinator's clock, so that all agents' batches share a commit. */
 export const RESULT_BEAT_MS = 5_000;
 
+/** A job is sent at most this long before its start, so a monitor is probed no longer after its pause or edit. */
+export const LONGEST_LEAD_MS = 1_100;
+
 /** One region's self-contained work for one round. Sent on `tm.v1.job.<region>`, at most once. */
 export const Job = Strict({
   v: Type.Literal(1),
@@ -33,6 +36,8 @@ export const Job = Strict({
   phase: Type.Enum(['primary', 'verify']),
   /** Coordinator's clock. The agent corrects by the offset its keepalives measured. */
   issuedAt: Timestamp,
+  /** It is sent this long before `issuedAt`, and its probe waits until then. An older agent ignores this. */
+  leadMs: Type.Optional(Millis),
   /** The coordinator whose clock gave `issuedAt`. */
   coordinator: Type.Optional(CoordinatorId),
   /** From `issuedAt`. An expired job is dropped, which counts as an abstention. */

@@ -18,10 +18,19 @@ const STEP = (Math.sqrt(5) - 1) / 2;
 /** `agents` are in the same order on all coordinators. Null where the broker's choice is as good. */
 export function choosePreferredAgent(
   agents: readonly string[],
+  part: Part,
+  turn: number,
+): string | null {
+  return part.to - part.from === 1 ? null : chooseInTurn(agents, part, turn);
+}
+
+/** The same, also for a lone coordinator. */
+export function chooseInTurn(
+  agents: readonly string[],
   { from, to }: Part,
   turn: number,
 ): string | null {
-  if (agents.length < 2 || to - from === 1) return null;
+  if (agents.length < 2) return null;
   const place = from + (to - from) * ((turn * STEP) % 1);
   return agents[Math.floor(place * agents.length)] ?? null;
 }

@@ -272,7 +272,7 @@ export class AgentRoster {
    * agents. Such an agent would drop or misjudge the job.
    */
   unaware(monitor: Monitor): ReadonlySet<string> {
-    if (!this.#hasOlderAgent()) return NONE;
+    if (!this.hasOlderAgent()) return NONE;
     const abilities = abilitiesFor(monitor.check, monitor.warn);
     const regions = new Set<string>();
     for (const [agent, { region }] of this.#statuses) {
@@ -335,7 +335,8 @@ export class AgentRoster {
     return [...new Set(reported.map((address) => address.replace(/^::ffff:(?=\d+\.)/i, '')))];
   }
 
-  #hasOlderAgent(): boolean {
+  /** Whether an agent that is online may lack one of this release's abilities. */
+  hasOlderAgent(): boolean {
     for (const agent of this.#statuses.keys()) {
       if ((this.#outdated.has(agent) || !this.#upToDate.has(agent)) && this.isAlive(agent))
         return true;

@@ -3,6 +3,7 @@ import { offerJob, sendJob, sendShortJobs, type Bus } from '@trustmonitor/bus';
 import {
   formatTimestamp,
   HOLD_STEP_MS,
+  LONGEST_LEAD_MS,
   pickForAgents,
   RESULT_FORMAT,
   traceIdOf,
@@ -39,12 +40,14 @@ export interface DispatchContext extends Sender {
   readonly mayFailWidely?: (monitor: string) => boolean;
   /** Whether agents are to vote in a keepalive, and keep nothing. */
   readonly isUnrecorded?: boolean;
+  /** Absent if no round opens before its time. */
+  readonly nowMs?: number;
   /** Shards whose results reach the sender. */
   readonly owned?: readonly number[];
   /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
   readonly knowsCheck?: (region: string, scheduled: ScheduledMonitor) => boolean;
   /** The region's agent for this turn's jobs whose results may wait (`preferred-agent.ts`). */
-  readonly preferAgent?: (region: string) => string | null;
+  readonly preferAgent?: (job: Pick<Job, 'region' | 'leadMs'>) => string | null;
   /** The monitors' states after this turn. Absent for jobs that never become evidence. */
   readonly states?: ReadonlyMap<string, { readonly state: MonitorState }>;
   /** This turn's results. Absent for jobs whose failures are not investigated. */
@@ -97,6 +100,7 @@ export function buildJobs(
     scheduled.state.round !== null &&
     (effect.early === 'hedge' || results.some((row) => isUnreached(row, effect)));
   const issuedAt = formatTimestamp(effect.at);
+  const leadMs = Math.floor(effect.at - (context.nowMs ?? Infinity));
   const { warn } = scheduled.definition;
   return effect.regions.map((region) => ({
     v: 1,
@@ -107,6 +111,8 @@ export function buildJobs(
     shard: chooseResultShard(effect, scheduled, owned),
     phase: effect.phase,
     issuedAt,
+    // A longer lead comes from a clock that was set back.
+    ...(leadMs > 0 && leadMs <= LONGEST_LEAD_MS && { leadMs }),
     coordinator,
     expiresInMs: effect.expiresInMs,
     ...(confirmsNothing(scheduled.state) && { routine: true }),
@@ -169,24 +175,26 @@ function isUnreached({ result }: Pick<ResultRow, 'result'>, { round }: Ask): boo
 /** Sends jobs at most once. A lost job is an abstention, and the engine asks again. */
 export function dispatch(asks: readonly MonitorEffect<Ask>[], context: DispatchContext): void {
   const { bus, roster, log, knowsCheck, preferAgent } = context;
-  const short = new Map<string, ShortJob[]>();
+  /** By region, and then by preferred agent. */
+  const short = new Map<string, Map<string | null, ShortJob[]>>();
   for (const ask of asks) {
     for (const job of buildJobs(ask, context)) {
       const { region } = job;
       const agent = roster.chooseAgent(job, context.states?.get(job.monitor)?.state);
       if (agent === null && mayBeShort(ask) && knowsCheck?.(region, ask.scheduled) === true) {
-        const jobs = short.get(region) ?? [];
-        jobs.push({ ...job, check: job.check.digest });
-        short.set(region, jobs);
+        short
+          .getOrInsertComputed(region, () => new Map())
+          .getOrInsertComputed(preferAgent?.(job) ?? null, () => [])
+          .push({ ...job, check: job.check.digest });
       } else {
         const mayWait = agent === null && (ask.effect.hold !== undefined || mayBeShort(ask));
-        sendFull(job, agent, context, mayWait ? preferAgent?.(region) : null);
+        sendFull(job, agent, context, mayWait ? preferAgent?.(job) : null);
       }
     }
   }
-  for (const [region, jobs] of short) {
+  for (const [region, byAgent] of short) {
     try {
-      sendShortJobs(bus, region, jobs, preferAgent?.(region));
+      for (const [agent, jobs] of byAgent) sendShortJobs(bus, region, jobs, agent);
     } catch (error) {
       log.error({ err: error, region }, 'cannot send jobs');
     }

@@ -1,5 +1,5 @@
 /** Sends short jobs to agents that should have the definition, and full jobs on request. */
-import { choosePreferredAgent } from '../agents/preferred-agent.ts';
+import { chooseInTurn, choosePreferredAgent } from '../agents/preferred-agent.ts';
 import type { AgentRoster } from '../agents/roster.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
@@ -37,6 +37,8 @@ export class JobSender {
   /** Of the latest turn, which the scheduler lacks until its commit. */
   #decided: Decisions['states'] = new Map();
   #turns = 0;
+  /** By region. */
+  readonly #earlyJobs = new Map<string, number>();
 
   constructor(deps: JobSenderDeps) {
     this.#deps = deps;
@@ -82,16 +84,22 @@ export class JobSender {
     }
   }
 
-  /** One agent of each region for the whole turn, so that its short jobs share a message. */
-  #preferAgents(): (region: string) => string | null {
+  /**
+   * One agent of each region for the whole turn, so that its short jobs share a message. Early jobs are dealt out one by
+   * one, or an agent would get its whole region's work for a second.
+   */
+  #preferAgents(): NonNullable<DispatchContext['preferAgent']> {
     const { roster, leases } = this.#deps;
     const turn = (this.#turns += 1);
-    const chosen = new Map<string, string | null>();
-    return (region) => {
-      if (leases === undefined) return null;
-      if (!chosen.has(region))
-        chosen.set(region, choosePreferredAgent(roster.listAddressable(region), leases.part, turn));
-      return chosen.get(region) ?? null;
+    const addressable = new Map<string, string[]>();
+    const part = leases?.part;
+    return ({ region, leadMs }) => {
+      if (part === undefined) return null;
+      const agents = addressable.getOrInsertComputed(region, () => roster.listAddressable(region));
+      if (leadMs === undefined) return choosePreferredAgent(agents, part, turn);
+      const count = (this.#earlyJobs.get(region) ?? 0) + 1;
+      this.#earlyJobs.set(region, count);
+      return chooseInTurn(agents, part, count);
     };
   }
 
@@ -107,7 +115,7 @@ export class JobSender {
   }
 
   #context(brakeSinceMs: number | null): DispatchContext {
-    const { sender, bus, roster, ownership, log, isUnrecorded = false } = this.#deps;
+    const { sender, bus, roster, ownership, clock, log, isUnrecorded = false } = this.#deps;
     const owned = [...ownership.owned.keys()];
     return {
       ...sender,
@@ -115,6 +123,7 @@ export class JobSender {
       roster,
       log,
       owned,
+      nowMs: clock(),
       results: [],
       isUnrecorded,
       // The brake needs the database.

@@ -8,8 +8,14 @@
  * `loop-wiring.ts`, beside `core/`, connects it to NATS and to the other features.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isPush, isTrustMonitorError, type OverdueProbe } from '@trustmonitor/protocol';
+import {
+  isPush,
+  isTrustMonitorError,
+  LONGEST_LEAD_MS,
+  type OverdueProbe,
+} from '@trustmonitor/protocol';
 import { stretchIfStarved } from '@trustmonitor/timeouts';
+import { TICK_MS, untilTick } from '../../platform/runtime/tick.ts';
 import { Wakeup } from '../../platform/runtime/wakeup.ts';
 import type { LeaseManager } from '../../platform/leases/lease-manager.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -36,6 +42,8 @@ const MAX_BYTES_PER_TURN = 4 * 1024 * 1024;
  * turns slow down, rounds then open late instead of timing out and escalating to all regions.
  */
 const MAX_DUE_PER_TURN = 500;
+/** A second's rounds of 60,000 monitors. Any more open when they are due. */
+const MAX_UPCOMING_PER_TURN = 2_000;
 /**
  * Due rounds wait 1 ms per 1,000 monitors, so that many share a turn and a message. With a third of the network's monitors,
  * they wait three times as long as with all: otherwise each coordinator would take as many turns as a lone one.
@@ -51,7 +59,7 @@ const SLOW_TURN_MS = 1_000;
 /** A database that confirms nothing for this long counts as unavailable, even if no statement has failed yet. */
 const SILENT_MS = 3_000;
 /** The timer is never set for longer, so that a missed wake-up costs a second at most. */
-const LONGEST_WAIT_MS = 1_000;
+const LONGEST_WAIT_MS = TICK_MS;
 
 export interface DecisionLoopDeps extends TurnDeps {
   /** The owned shards. Changes are applied between turns. */
@@ -64,6 +72,8 @@ export interface DecisionLoopDeps extends TurnDeps {
   /** It also pauses while the time is about to move, so that no outage gets the old one. */
   readonly time: Pick<TimeDoubts, 'isAboutToMove'>;
   readonly jobs: Pick<JobSender, 'send' | 'resend'>;
+  /** Whether every agent waits for the start of a job that is sent early. Without it, none is. */
+  readonly maySendEarly?: () => boolean;
   /** Which keys may vote, and where their regions are. */
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
   readonly database: Queryable;
@@ -85,6 +95,8 @@ export class DecisionLoop {
   /** When the turn in progress began; null between turns. */
   #turnSince: number | null = null;
   #queued: { readonly atMs: number; readonly resolve: () => void } | null = null;
+  /** By the monotonic clock: the tick until which upcoming rounds have been opened. */
+  #lookAheadAt = 0;
   #stopping = false;
   #running: Promise<void> = Promise.resolve();
 
@@ -264,7 +276,8 @@ export class DecisionLoop {
     if (dueAt === null) return LONGEST_WAIT_MS;
     const parts = Math.max(1, leases.shardCount / Math.max(1, ownership.owned.size));
     const graceMs = Math.min(LONGEST_GRACE_MS, Math.floor((scheduler.size * parts ** 2) / 1_000));
-    return Math.min(dueAt + graceMs - clock(), LONGEST_WAIT_MS);
+    const waitMs = dueAt + graceMs - clock();
+    return waitMs < untilTick(TICK_MS) ? waitMs : LONGEST_WAIT_MS;
   }
 
   /**
@@ -279,7 +292,22 @@ export class DecisionLoop {
     const due = throttle.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
     this.stats.waitingUnknown = throttle.waiting;
     const [unsigned, overdue] = [this.#unsigned.splice(0), this.#overdue.splice(0)];
-    return { keys: keyRings.current, received, unsigned, overdue, due, atMs };
+    const upcoming = this.#listUpcoming(atMs);
+    return { keys: keyRings.current, received, unsigned, overdue, due, upcoming, atMs };
+  }
+
+  /** Once for each tick, at which the process is awake anyway, and only if no due monitor is left behind. */
+  #listUpcoming(atMs: number): string[] {
+    const { scheduler, maySendEarly } = this.#deps;
+    const now = performance.now();
+    const untilNextMs = untilTick(TICK_MS, now);
+    const tickAt = Math.floor(now) + untilNextMs;
+    if (tickAt === this.#lookAheadAt || (scheduler.nextDueAt ?? Infinity) <= atMs) return [];
+    this.#lookAheadAt = tickAt;
+    if (maySendEarly?.() !== true) return [];
+    // A little beyond the next tick, whose own jobs need time to reach their agents.
+    const leadMs = Math.min(LONGEST_LEAD_MS, untilNextMs + LONGEST_LEAD_MS - TICK_MS);
+    return scheduler.listUpcoming(atMs + leadMs).slice(0, MAX_UPCOMING_PER_TURN);
   }
 
   async #reloadKeys(): Promise<KeyRingSnapshot> {

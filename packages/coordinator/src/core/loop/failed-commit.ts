@@ -22,8 +22,8 @@ export interface FailedCommitDeps extends TurnDeps {
 }
 
 export async function runTurnSafely(turn: Turn, deps: FailedCommitDeps): Promise<void> {
-  const { received, due, unsigned = [], overdue = [] } = turn;
-  if (received.length + due.length + unsigned.length + overdue.length === 0) return;
+  const { received, due, unsigned = [], overdue = [], upcoming = [] } = turn;
+  if ([received, due, unsigned, overdue, upcoming].every(({ length }) => length === 0)) return;
   try {
     await runWholeOrSplit(turn, deps);
   } catch (error) {
@@ -37,7 +37,9 @@ async function runWholeOrSplit(turn: Turn, deps: FailedCommitDeps): Promise<void
     await runTurn(turn, deps);
   } catch (error) {
     if (!mayBeBadInput(error)) throw error;
-    if (turn.received.length + turn.due.length > 1) await runOneByOne(turn, error, deps);
+    // Upcoming monitors are still on the timer, and get their own turns.
+    if ((turn.upcoming?.length ?? 0) > 0) await runTurnSafely({ ...turn, upcoming: [] }, deps);
+    else if (turn.received.length + turn.due.length > 1) await runOneByOne(turn, error, deps);
     else await setAside(turn, error, deps);
   }
 }

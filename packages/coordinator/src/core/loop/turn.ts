@@ -1,7 +1,7 @@
 /**
  * One turn of the decision loop. Start reading here.
  *
- * A round takes at least two turns. In the first, its monitor is due, and its jobs are sent. Agents probe, sign what
+ * A round takes at least two turns. In the first, its monitor is due or about to be, and its jobs are sent. Agents probe, sign what
  * they saw, and send it in batches. In a later turn, their votes close the round. If that confirms an outage or a
  * recovery, the same commit stores the incident, signs its record, logs it and queues its alert: see
  * `commit.ts`, and from there `signing/record-incident.ts`.
@@ -16,7 +16,7 @@ import type { JobSender } from '../jobs/job-sender.ts';
 import type { KeyRingSnapshot } from '../keys/keyrings.ts';
 import { Decisions, type RecoveryHolds } from '../rounds/decisions.ts';
 import type { MonitorEffect, Ask } from '../rounds/effects.ts';
-import { advanceMonitor, noteOverdue } from '../rounds/advance-monitor.ts';
+import { advanceMonitor, noteOverdue, openUpcoming } from '../rounds/advance-monitor.ts';
 import { newRoundId } from '../rounds/round-id.ts';
 import type { Exclusions, SecondOpinionSource } from '../rounds/round-members.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
@@ -46,6 +46,8 @@ export interface Turn {
   readonly overdue?: readonly OverdueProbe[];
   /** Monitors whose next round or deadline has come. */
   readonly due: readonly string[];
+  /** Monitors that will be due within a second. */
+  readonly upcoming?: readonly string[];
   readonly atMs: number;
   /** Set where a batch could not be stored whole: see `failed-commit.ts`. */
   readonly part?: BatchPart;
@@ -110,6 +112,7 @@ function decide(turn: Turn, batches: readonly CheckedBatch[], deps: TurnDeps): D
   for (const result of turn.unsigned ?? []) countUnsigned(decisions, result, rules);
   for (const probe of turn.overdue ?? []) noteOverdue(decisions, probe, turn.atMs, rules);
   for (const monitor of turn.due) advanceMonitor(decisions, monitor, turn.atMs, rules);
+  for (const monitor of turn.upcoming ?? []) openUpcoming(decisions, monitor, turn.atMs, rules);
   return decisions;
 }
 

@@ -2,13 +2,14 @@
 import { isProbed, type Member, type OverdueProbe, type Uuid7 } from '@trustmonitor/protocol';
 import { isHolding, rotates, spareIdAt, type Excluded } from '@trustmonitor/quorum';
 import type { Decisions } from './decisions.ts';
-import type { Restraint } from './pacing/paced-monitor.ts';
-import { UNPACED, type Admission } from './pacing/pacer.ts';
+import { UNPACED, type Admission, type Restraint } from './pacing/paced-monitor.ts';
 import { chooseRegions, type Exclusions, type SecondOpinionSource } from './round-members.ts';
 import { isTick, missedTicks, nextTick, unchangedHoldMs } from './schedule.ts';
-import { hasAskedEarly, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
+import { hasAskedEarly, isSteady, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
 
 const AWAIT_ABILITIES_MS = 1_000;
+/** A probe that follows a pause or an edit then does so by about a tenth of the interval at most. */
+const SHORTEST_INTERVAL_WITH_LEAD_MS = 10_000;
 
 export interface RoundDeps {
   readonly scheduler: Pick<Scheduler, 'get' | 'pacer' | 'roomForConfirmingRounds'>;
@@ -39,6 +40,29 @@ export function advanceMonitor(
   if (isDue && isHolding(state)) decisions.apply(scheduled, { type: 'hurry', at: nowMs });
   else if ((isDue && !mustFollow) || isWanted) openWhenAdmitted(decisions, scheduled, nowMs, deps);
   else deps.scheduler.pacer.cancel(id);
+}
+
+/**
+ * Opens a healthy monitor's next round before its tick, dated at the tick, so that the rounds of a whole second share a
+ * turn. Its agent waits for that time. Any other monitor is left until it is due.
+ */
+export function openUpcoming(
+  decisions: Decisions,
+  id: string,
+  nowMs: number,
+  deps: RoundDeps,
+): void {
+  const scheduled = deps.scheduler.get(id);
+  if (scheduled === undefined || decisions.states.has(id)) return;
+  const { definition, state, nextTickAt } = scheduled;
+  const isRoutine =
+    nextTickAt > nowMs &&
+    state.round === null &&
+    isSteady(state) &&
+    definition.intervalMs >= SHORTEST_INTERVAL_WITH_LEAD_MS &&
+    isTick(definition, nextTickAt);
+  if (isRoutine && deps.scheduler.pacer.mayBook(id, nextTickAt))
+    openWhenAdmitted(decisions, scheduled, nextTickAt, deps);
 }
 
 /** An agent has said that its probe is overdue, so the round's silence no longer means that an `up` is being held. */

@@ -118,6 +118,11 @@ export class Scheduler {
     return [...called, ...this.#due.takeDue(nowMs, limit - called.length)];
   }
 
+  /** Monitors that will be due by then, earliest first. They stay on the timer. */
+  listUpcoming(untilMs: number): string[] {
+    return this.#due.listDue(untilMs);
+  }
+
   /**
    * Starts watching a stored monitor. A new revision goes to the engine as an event, so an open incident survives.
    * The current revision or an older one is ignored.

@@ -55,6 +55,20 @@ export class TimerHeap {
     return due;
   }
 
+  /** The keys that are due at or before `at`, earliest first. They stay in the heap. */
+  listDue(at: number): string[] {
+    const found: Entry[] = [];
+    const visit = (index: number): void => {
+      const entry = this.#heap[index];
+      if (entry === undefined || entry.at > at) return;
+      found.push(entry);
+      visit(2 * index + 1);
+      visit(2 * index + 2);
+    };
+    visit(0);
+    return found.toSorted((a, b) => a.at - b.at).map(({ key }) => key);
+  }
+
   #swap(a: Entry, b: Entry): void {
     const { index } = a;
     a.index = b.index;

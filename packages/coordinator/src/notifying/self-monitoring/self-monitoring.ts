@@ -119,7 +119,7 @@ export class SelfMonitoring implements OwnState {
 
   #listShortages(): readonly Shortage[] {
     const { loop, clock } = this.#deps;
-    const ofAgents = loop().monitors.pacer.findShortage(clock());
+    const ofAgents = loop().monitors.pacer.capacities.findShortage(clock());
     return ofAgents === null ? this.#shortages.current : [...this.#shortages.current, ofAgents];
   }
 

@@ -27,7 +27,7 @@ function startFleet(regions: readonly string[]) {
       perSecond: (closed.length * 1_000) / forMs,
       monitors: new Set(closed.map(({ monitor }) => monitor)).size,
       undecided: fleet.undecided - undecided,
-      shortage: fleet.scheduler.pacer.findShortage(fleet.nowMs)?.detail,
+      shortage: fleet.scheduler.pacer.capacities.findShortage(fleet.nowMs)?.detail,
     };
   }
   return { fleet, world, measure };
@@ -42,7 +42,9 @@ describe.each([[['eu']], [['ap', 'eu', 'us']]])('agents of %s with half the CPU'
     expect(starved).toMatchObject({ monitors: MONITORS, undecided: 0 });
     expect(starved.jobsPerCheck).toBeLessThan(1.1);
     expect(starved.perSecond).toBeGreaterThan(7);
-    expect(starved.shortage).toContain(`checks are late, because the agents of the regions ${regions.join(', ')}`);
+    expect(starved.shortage).toContain(
+      `checks are late, because the agents in ${regions.join(', ')}`,
+    );
 
     world.failing = 'site7';
     fleet.run(100_000);

@@ -10,7 +10,14 @@
  * A sample judges only the rounds that opened since the last overload, so one stall counts once. Rounds that confirm a
  * change or were requested never wait here. While it is limited, a late round does not ask early (`advance-monitor.ts`).
  */
-import { CPU_SHORTAGE, MINUTE_MS, uuid7Time, type Result, type Shortage } from '@trustmonitor/protocol';
+import {
+  CPU_SHORTAGE,
+  MINUTE_MS,
+  uuid7Time,
+  type Member,
+  type Result,
+  type Shortage,
+} from '@trustmonitor/protocol';
 import { Gate, Spacing, type Demand } from './gate.ts';
 
 /** At least this long and this many votes. Held votes arrive every five seconds. */
@@ -32,7 +39,7 @@ function showsOverload({ selfCheck: { queued, loopDelayUs }, durationMs }: Resul
   return queued >= OVERLOADED.queued || loopDelayUs >= limitMs * 1_000;
 }
 
-/** One for each set of regions that monitors have. Its key is `regions eu, us`, which no server has. */
+/** Of one set of regions. Its key, such as `in eu, us`, is no server's. */
 export class Capacity extends Gate {
   readonly #spacing = new Spacing();
   #perSecond = Infinity;
@@ -88,7 +95,7 @@ export class Capacity extends Gate {
   findShortage(nowMs: number): Shortage | null {
     if (Math.abs(nowMs - this.#lateAtMs) >= MINUTE_MS) return null;
     const detail =
-      `checks are late, because the agents of the ${this.key.slice(0, 150)} cannot keep up. ` +
+      `checks are late, because the agents ${this.key.slice(0, 150)} cannot keep up. ` +
       'Give them more CPU, add agents, or use longer intervals';
     return { kind: CPU_SHORTAGE, detail };
   }
@@ -105,5 +112,29 @@ export class Capacity extends Gate {
     this.#goodSamples = isAnyBehind ? 1 : this.#goodSamples + 1;
     const isAmple = this.first === undefined && this.#perSecond > 2 * achieved;
     this.#perSecond *= isAmple ? Infinity : 1 + INCREASE * this.#goodSamples;
+  }
+}
+
+/** One for each set of regions that monitors have, so that an overloaded private region slows only its own. */
+export class Capacities {
+  readonly #all = new Map<string, Capacity>();
+
+  of(members: readonly Member[]): Capacity {
+    const names = members.map(({ region }) => region).join(', ');
+    return this.#all.getOrInsertComputed(`in ${names}`, (key) => new Capacity(key));
+  }
+
+  get(key: string): Capacity | undefined {
+    return this.#all.get(key);
+  }
+
+  adjust(nowMs: number): void {
+    for (const one of this.#all.values()) one.adjust(nowMs);
+  }
+
+  /** Why checks are late, if they are. */
+  findShortage(nowMs: number): Shortage | null {
+    const all = this.#all.values().map((one) => one.findShortage(nowMs));
+    return all.find((one) => one !== null) ?? null;
   }
 }

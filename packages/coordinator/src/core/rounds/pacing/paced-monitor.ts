@@ -4,7 +4,7 @@ import { confirmsChange, type MonitorState } from '@trustmonitor/quorum';
 import { isTick, nextTick } from '../schedule.ts';
 import { nameEndpoint, type Endpoint } from './endpoint.ts';
 import type { Capacity } from './capacity.ts';
-import type { Gate } from './gate.ts';
+import type { Demand, Gate } from './gate.ts';
 import type { Server } from './server.ts';
 
 /** A round that opens later has had to wait. A tick that is older was missed, as during a restart. */
@@ -27,6 +27,26 @@ export interface Restraint {
   readonly isSparing: boolean;
   readonly isAlone: boolean;
 }
+
+export interface Admission extends Restraint {
+  readonly waitedMs: number;
+  /** Its agents are overloaded, so that wait has made it late. */
+  readonly isLate?: boolean;
+  /** A refusal of the round may be our own doing. */
+  readonly isCrowded: boolean;
+  /** Its votes should not wait in their agents. */
+  readonly isAwaited: boolean;
+  /** Between its regions, if their server has a limit. */
+  readonly apartMs?: number | undefined;
+}
+
+export const UNPACED: Admission = {
+  waitedMs: 0,
+  isSparing: false,
+  isAlone: false,
+  isCrowded: false,
+  isAwaited: false,
+};
 
 export interface Wait {
   readonly sinceMs: number;
@@ -171,8 +191,20 @@ export function placeOf(
 }
 
 /** While agents are overloaded, rounds take turns. A shorter interval goes first, but cannot keep a long one waiting. */
-export const placeInOverload = ({ sinceMs }: Wait, { intervalMs }: Monitor): number =>
-  sinceMs + Math.min(intervalMs, MINUTE_MS);
+export const queueInOverload = (
+  { sinceMs }: Wait,
+  { intervalMs }: Monitor,
+): Pick<Demand, 'place' | 'dueAtMs'> => ({
+  place: sinceMs + Math.min(intervalMs, MINUTE_MS),
+  dueAtMs: sinceMs,
+});
+
+/** Whether neither the monitor nor its server would make a scheduled round wait at that time. */
+export function isBookable(monitor: PacedMonitor, atMs: number): boolean {
+  const { server, wait, refusal, isRequested } = monitor;
+  if (server === null || wait !== null || refusal !== null || isRequested) return false;
+  return server.mayBook(estimateRequests(monitor), atMs);
+}
 
 /** Whether the round at this place of a queue confirms a change, or was asked for. */
 export const isUrgentPlace = (place: number): boolean => place < RANKS.scheduled * RANK_SPAN;

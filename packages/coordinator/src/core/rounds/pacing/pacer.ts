@@ -22,12 +22,11 @@ import {
   type CheckDefinition,
   type Monitor,
   type Result,
-  type Shortage,
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import { TimerHeap } from '../timer-heap.ts';
-import { Capacity } from './capacity.ts';
+import { Capacities } from './capacity.ts';
 import {
   countRequests,
   isAddress,
@@ -46,16 +45,18 @@ import {
   estimateRequests,
   hasOpenRefusal,
   isBelievedToFail,
+  isBookable,
   isUrgentPlace,
   noteState,
   ON_TIME_MS,
-  placeInOverload,
   placeOf,
+  queueInOverload,
   rankRound,
   RANKS,
+  UNPACED,
+  type Admission,
   type DueRound,
   type PacedMonitor,
-  type Restraint,
   type Wait,
 } from './paced-monitor.ts';
 import { findExtraRate, Server, UnknownServer, type Surroundings } from './server.ts';
@@ -69,26 +70,6 @@ const TEST_PATIENCE_MS = 1_000;
 /** Addresses of names that no monitor has any more are dropped once there are this many. */
 const MOST_UNUSED_NAMES = 1_000;
 
-export interface Admission extends Restraint {
-  readonly waitedMs: number;
-  /** Its agents are overloaded, so that wait has made it late. */
-  readonly isLate?: boolean;
-  /** A refusal of the round may be our own doing. */
-  readonly isCrowded: boolean;
-  /** Its votes should not wait in their agents. */
-  readonly isAwaited: boolean;
-  /** Between its regions, if their server has a limit. */
-  readonly apartMs?: number | undefined;
-}
-
-export const UNPACED: Admission = {
-  waitedMs: 0,
-  isSparing: false,
-  isAlone: false,
-  isCrowded: false,
-  isAwaited: false,
-};
-
 /** The jobs that a turn has sent, and the results that it has received. */
 interface Turn {
   readonly asks: readonly {
@@ -99,6 +80,7 @@ interface Turn {
 }
 
 export class Pacer {
+  readonly capacities = new Capacities();
   readonly #around: Surroundings;
   /** The key of the server that each name led to last. */
   readonly #lastSeen: Map<string, string>;
@@ -114,7 +96,6 @@ export class Pacer {
   readonly #agents = new ExtraGate('agents', () =>
     Math.max(AGENTS.perSecond, this.#monitors.size / AGENTS.allWithinSeconds),
   );
-  readonly #capacities = new Map<string, Capacity>();
   /** When the gates that have a queue can admit a round. */
   readonly #freeAt = new TimerHeap();
   #edits = 0;
@@ -221,12 +202,6 @@ export class Pacer {
     return this.#monitors.get(id)?.capacity?.isLimited === true;
   }
 
-  /** Why checks are late, if that is for overloaded agents. */
-  findShortage(nowMs: number): Shortage | null {
-    const all = this.#capacities.values().map((one) => one.findShortage(nowMs));
-    return all.find((one) => one !== null) ?? null;
-  }
-
   /** Takes up what was stored, unless this pacer knows better. */
   recall(stored: readonly LimitedMonitor[]): void {
     const { limits } = this.#around;
@@ -242,6 +217,12 @@ export class Pacer {
     }
   }
 
+  /** Whether a scheduled round can be admitted now for this later time: nothing would make it wait. */
+  mayBook(id: string, atMs: number): boolean {
+    const monitor = this.#monitors.get(id);
+    return monitor !== undefined && !this.isOverloaded(id) && isBookable(monitor, atMs);
+  }
+
   /** Null if the round may not open now. It is then queued. */
   admit(round: DueRound, nowMs: number): Admission | null {
     const { definition, state, members, countAsked } = round;
@@ -250,9 +231,7 @@ export class Pacer {
     this.#dequeue(monitor);
     this.#regions = members.length;
     noteState(monitor, definition, state, members.length);
-    const names = `regions ${members.map(({ region }) => region).join(', ')}`;
-    const capacity = this.#capacities.getOrInsertComputed(names, (key) => new Capacity(key));
-    monitor.capacity = capacity;
+    const capacity = (monitor.capacity = this.capacities.of(members));
     this.#follow(monitor);
     const { id, server } = monitor;
     const wait = (monitor.wait ??= beginWait(definition, nowMs));
@@ -281,14 +260,12 @@ export class Pacer {
     const isCrowded = monitor.isHttp && !(isBelieved || isAlone) && followsOthers;
     const isLate = capacity.isLimited && rank >= RANKS.scheduled;
     if (isLate && !wait.hasPassedAgents) {
-      const place = placeInOverload(wait, definition);
-      const probes = { ...demand, place, requests: asked, dueAtMs: wait.sinceMs };
+      const probes = { ...demand, ...queueInOverload(wait, definition), requests: asked };
       if (!this.#pass(capacity, probes, wait, nowMs)) return null;
-      wait.hasPassedAgents = true;
     } else if (rank === RANKS.extra && !wait.hasPassedAgents) {
       if (!this.#pass(this.#agents, { ...demand, requests: 1 }, wait, nowMs)) return null;
-      wait.hasPassedAgents = true;
     }
+    wait.hasPassedAgents ||= isLate || rank === RANKS.extra;
     if (!this.#pass(server ?? this.#unknown, demand, wait, nowMs)) return null;
     if (apartMs !== undefined) server?.noteAdded((asked - 1) * each, nowMs);
     if (waitedMs >= ON_TIME_MS) server?.noteWait(nowMs);
@@ -330,7 +307,7 @@ export class Pacer {
     const called: string[] = [];
     for (const key of this.#freeAt.takeDue(nowMs, limit)) {
       const gate = [this.#unknown, this.#agents].find((one) => one.key === key);
-      const server = gate ?? this.#servers.get(key) ?? this.#capacities.get(key);
+      const server = gate ?? this.#servers.get(key) ?? this.capacities.get(key);
       if (server === undefined) continue;
       called.push(...server.takeReady(nowMs, limit - called.length));
       this.#scheduleCall(server, nowMs);
@@ -371,7 +348,7 @@ export class Pacer {
       const monitor = counted ? this.#monitors.get(result.monitor) : undefined;
       if (monitor !== undefined) this.#learn(monitor, result, nowMs);
     }
-    if (results.length > 0) for (const one of this.#capacities.values()) one.adjust(nowMs);
+    if (results.length > 0) this.capacities.adjust(nowMs);
     if (this.#lastSeen.size > 2 * this.#monitors.size + MOST_UNUSED_NAMES) this.#dropUnusedNames();
   }
 

@@ -11,7 +11,7 @@
  * request a second then has room for it. Once several have failed in spite of that, sites are failing here, and the
  * silence is only what the server is known to need.
  */
-import { MINUTE_MS } from '@trustmonitor/protocol';
+import { LONGEST_LEAD_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { Failures } from './failures.ts';
 import { ExtraGate, Spacing, type Demand } from './gate.ts';
 import { GENTLE_PER_SECOND, readRate, slowDown, tryMore, undoSteps, type Limit } from './limit.ts';
@@ -120,6 +120,18 @@ export class Server extends ExtraGate {
     return !this.#isDown && nowMs - Math.max(ownMs, this.#unknown.sentAtMs) < silenceMs(requests);
   }
 
+  /**
+   * Whether a round may be admitted before its time. Others can then still come between, so it must be crowded
+   * already, or have the server to itself. Another coordinator could not get its silence in time.
+   */
+  mayBook(requests: number, atMs: number): boolean {
+    const { ceiling, share } = this.#around;
+    const heldUntilMs = Math.max(this.#alone?.untilMs ?? -Infinity, this.#asked?.any ?? -Infinity);
+    if (ceiling < Infinity || this.#hasRefused || this.first !== undefined) return false;
+    if (heldUntilMs > atMs || this.failures.awaitsPass) return false;
+    return this.monitors === 1 || (share() >= 1 && this.isCrowded(requests, atMs));
+  }
+
   hasRefusedOther(id: string): boolean {
     return (this.#around.limits.get(this.key)?.refused ?? id) !== id;
   }
@@ -149,10 +161,10 @@ export class Server extends ExtraGate {
     const pace = this.#findPace(demand, nowMs);
     if (pace === null) super.noteOpened(demand, nowMs);
     else pace.spacing.take(requests * pace.eachMs, nowMs);
-    if (pace?.spacing !== this.#silence) this.#silence.lastMs = nowMs;
+    if (pace?.spacing !== this.#silence) this.#noteSent(nowMs);
     if (demand.isAlone && !this.#isDown) this.#rate.lastMs = Math.max(this.#rate.lastMs, nowMs);
     if (!this.needsSilence(demand, nowMs)) return;
-    this.#silence.lastMs = nowMs;
+    this.#noteSent(nowMs);
     this.#alone = { id, untilMs: nowMs + silenceMs(requests) };
   }
 
@@ -181,7 +193,7 @@ export class Server extends ExtraGate {
   noteAdded(requests: number, nowMs: number, mayPage = false): void {
     const costMs = (requests * 1_000) / this.readRate(nowMs, mayPage);
     if (costMs > 0) this.#rate.lastMs = Math.max(this.#rate.lastMs, nowMs) + costMs;
-    if (this.#hasRefused || !this.failures.hasFailedAlone(nowMs)) this.#silence.lastMs = nowMs;
+    if (this.#hasRefused || !this.failures.hasFailedAlone(nowMs)) this.#noteSent(nowMs);
   }
 
   /** Whether a test run may send these requests now. One that `isOverdue` goes before the rounds that wait. */
@@ -197,7 +209,7 @@ export class Server extends ExtraGate {
     if (opensAtMs > nowMs || (costMs > 0 && this.first !== undefined && !isOverdue)) return false;
     if (costMs > 0) this.#rate.lastMs = Math.max(this.#rate.lastMs + costMs, nowMs);
     this.#testedAtMs = nowMs;
-    this.#silence.lastMs = nowMs;
+    this.#noteSent(nowMs);
     return true;
   }
 
@@ -252,6 +264,11 @@ export class Server extends ExtraGate {
       this.#around.limits.set(this.key, undoSteps(limit, nowMs));
   }
 
+  /** A round may have been admitted for a later time. */
+  #noteSent(atMs: number): void {
+    this.#silence.lastMs = Math.max(this.#silence.lastMs, atMs);
+  }
+
   get #hasRefused(): boolean {
     return this.#around.limits.has(this.key);
   }
@@ -273,7 +290,7 @@ export class Server extends ExtraGate {
   /** The clock may have been set back. */
   #followClock(nowMs: number): void {
     this.#rate.lastMs = Math.min(this.#rate.lastMs, nowMs + LONGEST_HOLD_MS);
-    this.#silence.lastMs = Math.min(this.#silence.lastMs, nowMs);
+    this.#silence.lastMs = Math.min(this.#silence.lastMs, nowMs + LONGEST_LEAD_MS);
     this.#testedAtMs = Math.min(this.#testedAtMs, nowMs);
     this.#unknown.sentAtMs = Math.min(this.#unknown.sentAtMs, nowMs);
     this.explainedAtMs = Math.min(this.explainedAtMs, nowMs);
