@@ -1,4 +1,4 @@
-// `npm run bench -- NAME [OPTIONS]`: runs one benchmark, after a build. docs/benchmarks has the options and the results.
+// `npm run bench -- NAME [OPTIONS]`: runs one benchmark, after a build. Each script begins with its options.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-# What the repository needs first is in docs/releases.md.
+# What the repository needs first is in docs/contributing/releases.md.
 name: Release
 
 on:

@@ -2,7 +2,9 @@
 //
 //     npm run build && npm run bench -- anomaly [--days 90 --trials 200 --seed 1]
 //
-// docs/benchmarks/anomaly.md has the figures.
+// The synthetic services of series.mjs are checked every 30 s at the default settings, in each of its topologies. False
+// alarms are counted over `--days`, after eight days of learning. Each trial slows a service down, and counts as
+// detected if an anomaly begins within an hour. shapes.mjs does the same for the shape of responses.
 import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
 import { DEFAULTS, PlainTimes, PlainZ, Robust } from './detectors.mjs';

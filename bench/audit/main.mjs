@@ -1,4 +1,9 @@
-// Times `trustmonitor log audit --report` against a coordinator process: [--days 30] [--monitors 100]. Needs Linux.
+// Times `trustmonitor log audit --report` against a coordinator process. Needs Linux.
+//
+//     npm run build && npm run bench -- audit [--days 30] [--monitors 100]
+//
+// It writes the packed history of healthy HTTPS monitors, each checked every 30 s by one of three agents in turn. Each
+// agent signs a batch every five seconds. One monitor's report is then audited over loopback.
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

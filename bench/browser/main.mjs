@@ -1,4 +1,9 @@
-// CPU seconds for one check of a small page, beside bare Playwright: docs/benchmarks/browser.md.
+// CPU seconds for one check of a small page on loopback, beside bare Playwright. Needs `perf`.
+//
+//     npm run build && npm run bench -- browser [--checks 10]
+//
+// Both start a new browser for each check. Playwright runs with its defaults: no sandbox, proxy or measurements. Ours is
+// a whole check, with the sandbox, the guard, the page's log and web vitals. The first check also loads Playwright.
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

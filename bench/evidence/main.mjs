@@ -2,7 +2,8 @@
 //
 //     npm run build && npm run bench -- evidence [--leaves 1000000] [--runs 21]
 //
-// docs/benchmarks/evidence.md has the figures and what they mean.
+// Batches are compared with bare Ed25519, and the command with a Node.js that does nothing. Consecutive inclusion
+// proofs share no lowest tile, which is the worst case.
 import os from 'node:os';
 import { parseArgs } from 'node:util';
 import { measureBatches } from './batches.mjs';

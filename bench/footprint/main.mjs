@@ -1,4 +1,4 @@
-// `npm run bench -- footprint`: what the whole system costs. Linux only; see docs/benchmarks/footprint.md.
+// `npm run bench -- footprint`: what the whole system costs. Linux only; see docs/benchmarks.md#footprint.
 //
 //     [--rows system,agent,start,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
 //     [--warm-up 180] [--window 1800] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]

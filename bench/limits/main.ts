@@ -1,6 +1,9 @@
 /**
  * `npm run bench -- limits`: the longest stall of a real coordinator's event loop, for the worst input of each route.
  * `TM_BENCH_ROUTES` is a regular expression for the routes to try, and `TM_BENCH_COORDINATOR` another coordinator's script.
+ *
+ * Requests go one at a time, with input that is past its limits, or just within them and made to be slow. No check is
+ * decided during a stall. A route that would connect to an address in its body is measured only up to its validation.
  */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -9,7 +9,7 @@
 // With `--coordinators 2` several share the monitors, and the CPU time of each is printed.
 // Prometheus with blackbox_exporter then probes as many targets, unless `--no-reference` is given.
 //
-// Vitest only runs it: it starts and ends the processes as the tests do. docs/benchmarks/load.md has
+// Vitest only runs it: it starts and ends the processes as the tests do. docs/benchmarks.md#capacity has
 // the figures.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';

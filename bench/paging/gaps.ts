@@ -1,4 +1,4 @@
-/** The CPU time of the list of gaps at 10,000 monitors: see docs/benchmarks/paging.md. */
+/** `npm run bench -- gaps`: the CPU time of the list of paging problems at 10,000 monitors. */
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { GapList } from '../../packages/coordinator/src/notifying/coverage/gap-list.ts';

@@ -1,6 +1,9 @@
-// The CPU time of one probe, for each kind of page. docs/benchmarks/probes.md has the method and the figures.
+// The CPU time of one probe, for each kind of page.
 //
-//     npm run build && node bench/probes/main.mjs [--beside BUILT_CHECKOUT] [--rounds 30]
+//     npm run build && npm run bench -- probes [--beside BUILT_CHECKOUT] [--rounds 30]
+//
+// A process with an agent's memory settings runs whole checks against a target on loopback, each with a lookup and a
+// full handshake. The figure is the mean of the rounds after a warm-up, without the target's time.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import os from 'node:os';

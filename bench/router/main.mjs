@@ -2,7 +2,7 @@
 //
 //     npm run bench -- router [--alerts 20000]
 //
-// docs/benchmarks/paging.md has the figures.
+// Each kind of alert is timed in a turn without events, in one with an event, and in one after the routing rules change.
 import { parseArgs } from 'node:util';
 import { NO_ALERTS, Router } from '@trustmonitor/alerting/routing';
 

@@ -3,7 +3,7 @@
 //     npm run build && npm run bench -- storage [--steady] [--permanent] [--rollups] [--written] [--reads] [--figures] [--page] [--beside CHECKOUT] [--month] [--monitors 3]
 //
 // Without a flag all parts run, then the reference. The first three together also give the sum of a year.
-// `--monitors` is the size of the month's sample. docs/benchmarks/storage.md has the method and the figures.
+// `--monitors` is the size of the month's sample. docs/benchmarks.md#disk-space has the method and the figures.
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { NO_REFERENCE, measureReference } from '../reference/prometheus.mjs';

@@ -2,6 +2,8 @@
 //
 // One monitor is simulated by the coordinator's code, at the share of batches and checkpoints that it has among a
 // thousand. Its rounds, blocks, rollups and log are multiplied on their way into a backup, which the command restores.
+// The time ends with a complete database, before the server starts. Copies of one monitor may compress better than real
+// ones. The full size needs about 20 GB of disk.
 import { execFile, execFileSync } from 'node:child_process';
 import { createWriteStream, readFileSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, rm, stat } from 'node:fs/promises';

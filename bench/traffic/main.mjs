@@ -2,7 +2,7 @@
 //
 //     npm run build && npm run bench -- traffic [--lines 1000000]
 //
-// docs/benchmarks/traffic.md has the figures.
+// An agent reads generated logs with flood detection on. goaccess builds a full report, so it does more work.
 import { spawnSync } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';

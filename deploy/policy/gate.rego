@@ -5,7 +5,26 @@
 #
 # `input` is the facts of one decision, with the stage's thresholds under `thresholds`. The coordinator
 # allows a deployment only for `allow: true` with no `reasons`. If every reason is also in
-# `indeterminate`, a fact is missing, and the outcome is `indeterminate` instead of `refused`.
+# `indeterminate`, a fact is missing, and the outcome is `indeterminate` instead of `refused`. If they
+# also all start with `traffic.`, the command exits with 7. The response must have status 200 and at
+# most 256 KiB. A service without monitors is refused without asking OPA.
+#
+# The facts, whose fields are in packages/protocol/src/evidence-schemas/gate.ts and packages/alerting/src/gate/:
+#
+#     monitors            each enabled monitor's verdict and its age
+#     incidents, logSize  open incidents (also of paused monitors), and the log's size when they were read
+#     incidentsHeld       whether a fleet-wide failure is delaying incidents
+#     latency             the checks' p99 in the last 30 seconds, or longer until there are 10 samples
+#     objectives          each SLO's remaining budget in millionths and burn rate in thousandths, or null
+#     pausedObjectives    SLOs whose monitors are all paused
+#     requests            the judged requests as `own` and the rest as `others`, with p-values in millionths
+#     traffic             fewer such figures; only for a stage with an access log, or with --window
+#     checks              in a watch: failed checks beside earlier ones, and the monitors that changed
+#     burnsUntil          when the SLOs will burn slowly enough again
+#     trafficAlerts       monitors whose traffic assertions are failing
+#
+# A decision signs the counts, errors and p99 of `requests` as its `traffic`. Their other figures, the last
+# three facts and the threshold `maxErrorsPpm` are signed only as far as the rules or reasons name them.
 package trustmonitor.gate
 
 import rego.v1

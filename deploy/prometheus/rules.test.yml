@@ -65,7 +65,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/database.away.md
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/coordinator.md#databaseaway-a-coordinator-cannot-reach-the-database
               summary: No coordinator reaches the database
               description: Decisions wait in memory and results in the agents.
       - { eval_time: 5m, alertname: TrustMonitorCoordinatorGone, exp_alerts: [] }
@@ -91,7 +91,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, region: eu }
             exp_annotations:
-              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.lost.md
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.md#regionlost-a-region-has-no-agents-online
               summary: No agent of eu is connected
               description: The others decide without it.
       - eval_time: 15m
@@ -127,14 +127,14 @@ tests:
           - exp_labels: { severity: warning, service: bad }
             exp_annotations:
               summary: 25% of the deployments of bad failed in 30 days
-              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.change_failure_rate.md
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.md
       - eval_time: 20m
         alertname: TimeToRestoreHigh
         exp_alerts:
           - exp_labels: { severity: warning, service: bad }
             exp_annotations:
               summary: The median incident of bad lasts 2h 0m 0s
-              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.time_to_restore.md
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.md
 
   - name: verdicts and steps get the labels of their monitor, also during a takeover
     interval: 15s

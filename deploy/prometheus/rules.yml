@@ -31,7 +31,7 @@ groups:
         annotations:
           summary: No coordinator reaches the database
           description: Decisions wait in memory and results in the agents.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/database.away.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/coordinator.md#databaseaway-a-coordinator-cannot-reach-the-database
 
       - alert: TrustMonitorNotice
         expr: max by (topic) (trustmonitor_notices_open) > 0
@@ -40,7 +40,7 @@ groups:
         annotations:
           summary: 'Monitoring problem: {{ $labels.topic }}'
           description: trustmonitor status shows the notice.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/{{ $labels.topic }}.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/README.md#{{ $labels.topic }}
 
       - alert: TrustMonitorRoundsLate
         expr: trustmonitor:round_lateness_seconds:p99 > 1
@@ -49,7 +49,7 @@ groups:
         annotations:
           summary: 1% of checks start {{ $value | humanizeDuration }} late
           description: Detection gets slower. Add a coordinator, or look at the load of this one.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/rounds.overdue.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/coordinator.md#roundsoverdue-checks-are-late
 
       - alert: TrustMonitorRoundsMissed
         expr: sum(rate(trustmonitor_rounds_missed_total[5m])) > 0
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: Checks are being skipped, {{ $value | humanize }} a second
           description: The database was unavailable, or the coordinators are overloaded.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/rounds.overdue.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/coordinator.md#roundsoverdue-checks-are-late
 
       - alert: TrustMonitorRegionSilent
         expr: |
@@ -69,7 +69,7 @@ groups:
         annotations:
           summary: No agent of {{ $labels.region }} is connected
           description: The others decide without it.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.lost.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.md#regionlost-a-region-has-no-agents-online
 
       - alert: TrustMonitorRegionQuarantined
         expr: max by (region) (trustmonitor_region_quarantined) == 1
@@ -78,7 +78,7 @@ groups:
         annotations:
           summary: '{{ $labels.region }} is in quarantine'
           description: trustmonitor regions says why, and how far its probation is.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.quarantined.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.md#regionquarantined-a-region-is-quarantined
 
       - alert: TrustMonitorMessagesWait
         expr: max(trustmonitor_outbox_oldest_seconds) > 600
@@ -87,7 +87,7 @@ groups:
         annotations:
           summary: A message has waited for {{ $value | humanizeDuration }}
           description: People are not notified. GET /v1/channels/{id}/deliveries says why.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/outbox.growing.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/outbox.md#outboxgrowing-notifications-are-delayed
 
       - alert: TrustMonitorMessagesGivenUp
         expr: sum(increase(trustmonitor_messages_given_up_total[1h])) > 0
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: Notifications failed permanently
           description: They will not be retried. GET /v1/channels/{id}/deliveries says which, and why.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/outbox.given_up.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/outbox.md
 
       - alert: TrustMonitorLogNotCosigned
         expr: max(trustmonitor_log_size) - max(trustmonitor_checkpoint_size) > 0 and max(trustmonitor_checkpoint_age_seconds) > 300
@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: '{{ $labels.agent }} keeps {{ $value }} batches that have no receipt'
           description: Its connection to the broker, or the database, is too slow. The spool is bounded.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/broker.away.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/coordinator.md#brokeraway-the-broker-cannot-be-reached
 
       - alert: TrustMonitorAgentsBusy
         expr: sum(rate(trustmonitor_results_busy_total[10m])) / sum(rate(trustmonitor_results_total[10m])) > 0.2
@@ -133,7 +133,7 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the checks ran on a busy agent'
           description: Their response times include the agent's own delay. Give the agents more CPU.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/resource.exhausted.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/disk.md#resourceexhausted-a-machine-has-run-out-of-disk-memory-or-file-descriptors
 
       - alert: TrustMonitorSetAside
         expr: sum(increase(trustmonitor_set_aside_total[1h])) > 0
@@ -141,7 +141,7 @@ groups:
         annotations:
           summary: The database rejected a write
           description: This is a bug in TrustMonitor. Please report it with the coordinator's log.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/write.rejected.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/coordinator.md#writerejected-the-database-rejected-a-write
 
   # For your own alerts: these series have each monitor's name, type, group and labels.
   - name: trustmonitor-monitors
@@ -168,7 +168,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value | humanizePercentage }} of the deployments of {{ $labels.service }} failed in 30 days'
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.change_failure_rate.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.md
 
       - alert: TimeToRestoreHigh
         expr: max by (service) (trustmonitor_dora_time_to_restore_seconds and trustmonitor_dora_resolved_incidents >= 3) > 3600
@@ -176,4 +176,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The median incident of {{ $labels.service }} lasts {{ $value | humanizeDuration }}
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.time_to_restore.md
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/dora.md

@@ -1,4 +1,7 @@
-/** Measures clicks and seconds for common console tasks: see docs/benchmarks/console.md. */
+/**
+ * Performs common tasks in Chromium on the stack of `npm start`, and counts the clicks that the browser receives. Each
+ * task's time leaves out reading and typing. Needs `chromium` and `sqlite3`.
+ */
 // @module-tag scenario
 // @module-tag soak
 import { exec, execFile } from 'node:child_process';

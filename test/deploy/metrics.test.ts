@@ -75,11 +75,17 @@ describe('rules', () => {
   });
 
   test('each link to a runbook that exists', () => {
+    // test/docs/docs.test.ts checks the anchors of headings.
+    const exists = (address: string): boolean => {
+      const [page = '', anchor] = address.split('#');
+      if (page.endsWith('/README.md')) return read('..', page).includes(`<a id="${anchor}">`);
+      return existsSync(join(DEPLOY, '..', page));
+    };
     const alerts = rules.filter(({ alert }) => alert !== undefined);
     const broken = alerts.filter(({ annotations }) => {
       const page = /\/(docs\/runbooks\/.+)/.exec(annotations?.runbook_url ?? '')?.[1] ?? 'none';
       const pages = NOTICE_TOPICS.map((topic) => page.replace('{{ $labels.topic }}', topic));
-      return !pages.every((one) => existsSync(join(DEPLOY, '..', one)));
+      return !pages.every(exists);
     });
     expect([alerts.length > 10, broken]).toEqual([true, []]);
   });

@@ -1,15 +1,15 @@
-/** Every test named in the tables of docs/fault-tests.md exists. */
+/** Every test named in the tables of docs/contributing/fault-tests.md exists. */
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 
-const DOCS = resolve(import.meta.dirname, '../../docs');
+const DOCS = resolve(import.meta.dirname, '../../docs/contributing');
 const FAULTS = 33;
 const INPUTS = 8;
 
 const text = readFileSync(resolve(DOCS, 'fault-tests.md'), 'utf8');
 const rows = text
-  .slice(text.indexOf('## Faults'))
+  .slice(text.indexOf('## Faults'), text.indexOf('## Our own faults'))
   .split('\n')
   .filter((line) => line.startsWith('| ') && !line.startsWith('| -'))
   .map((line) => line.split('|').map((cell) => cell.trim()));
@@ -56,7 +56,7 @@ test('each kind of bad input is tested where its row says', () => {
 test('every fault test is listed in the table', () => {
   const files = ['agents', 'broker', 'canaries', 'coordinators', 'database', 'targets'];
   const tested = files.flatMap((name) => {
-    const source = readFileSync(resolve(DOCS, `../test/faults/${name}.test.ts`), 'utf8');
+    const source = readFileSync(resolve(DOCS, `../../test/faults/${name}.test.ts`), 'utf8');
     return [...source.matchAll(/'fault (\d+): /g)].map(([, number]) => ({ number, name }));
   });
   expect(tested.length).toBeGreaterThan(15);

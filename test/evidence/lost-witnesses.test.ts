@@ -1,4 +1,4 @@
-/** "If witnesses are lost permanently" in docs/log.md: a server and its only other agent are both lost. */
+/** "If witnesses are lost permanently" in docs/keys.md: a server and its only other agent are both lost. */
 // @module-tag scenario
 // @module-tag soak
 import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';

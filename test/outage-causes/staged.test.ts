@@ -2,6 +2,9 @@
  * Sixty outages of real servers, seen by real agents in three regions. No incident states a wrong
  * cause, and every cause that is visible from outside is named.
  *
+ * The outages were written together with the rules, so this guards against regressions and does not predict accuracy
+ * in production. Overload is staged by its symptoms, not by load.
+ *
  * Takes minutes and needs root: `npm run soak -- test/outage-causes`.
  */
 // @module-tag scenario

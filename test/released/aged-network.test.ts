@@ -61,7 +61,7 @@ async function downloadVerified(path: string): Promise<Buffer> {
   return bytes;
 }
 
-/** The long run prints the figures of docs/benchmarks/evidence.md. */
+/** The long run prints the size of an evidence file as the key ring grows, and how long it takes to verify. */
 function note(figure: string): void {
   if (isLongRun) process.stderr.write(`${figure}\n`);
 }

@@ -100,7 +100,7 @@ test('some move reaches each stage', () => {
 });
 
 test('the manual lists the stages in their order', () => {
-  const manual = readFileSync(new URL('../../docs/holds.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../docs/why-paged.md', import.meta.url), 'utf8');
   const listed = [...manual.matchAll(/^\| ([a-z ]+?) +\| `[a-z_]+` /gm)].map(([, name]) => name);
   expect(listed).toEqual(STAGES.map(({ name }) => name));
 });

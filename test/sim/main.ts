@@ -68,7 +68,7 @@ function runLarge(seed: number, monitors: number): number {
   return breach === null ? 0 : 1;
 }
 
-/** Produces the figures of docs/benchmarks/accuracy.md; takes hours. */
+/** Every scenario and experiment at full size, which takes hours. */
 function runLong(seed: number): number {
   for (const name of scenarioNames()) {
     const hashes = [1, 2].map(() => runScenario(name, seed, LONG_SEEDS));

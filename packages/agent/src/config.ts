@@ -32,19 +32,19 @@ export const AGENT_SETTINGS = {
   },
   network: {
     name: 'TM_NETWORK',
-    what: 'Name of the monitoring network; jobs from other networks are refused.',
+    what: 'Name of the installation.',
     fallback: null,
     parse: slug,
   },
   region: {
     name: 'TM_REGION',
-    what: 'Region this agent probes from, as the coordinator knows it.',
+    what: 'Region of this agent.',
     fallback: null,
     parse: slug,
   },
   agent: {
     name: 'TM_AGENT',
-    what: 'Name of this agent, unique in the network.',
+    what: 'Unique name of this agent.',
     fallback: null,
     parse: slug,
   },
@@ -62,7 +62,7 @@ export const AGENT_SETTINGS = {
   },
   plugins: {
     name: 'TM_PLUGINS_FILE',
-    what: 'YAML file listing the programs that plugin checks may run (docs/plugins.md). Default: none.',
+    what: 'YAML file listing the programs that plugin checks may run (docs/plugins.md).',
     fallback: '',
     parse: (text) => (text === '' ? new Map<string, Plugin>() : readPluginsFile(resolve(text))),
   },
@@ -74,7 +74,7 @@ export const AGENT_SETTINGS = {
   },
   containerSockets: {
     name: 'TM_CONTAINER_SOCKETS',
-    what: 'Sockets of Docker or Podman that container checks may use (docs/services.md), comma-separated. Default: none.',
+    what: 'Sockets of Docker or Podman that container checks may use (docs/services.md), comma-separated.',
     fallback: '',
     parse: socketPaths,
   },
@@ -110,7 +110,7 @@ export const AGENT_SETTINGS = {
   },
   logKey: {
     name: 'TM_LOG_VKEY',
-    what: 'Verifier key of the log to witness (name+id+key, from the key ring’s policy). Default: none.',
+    what: 'Verifier key of the log to witness (name+id+key, from the key ring’s policy).',
     fallback: '',
     parse: (text) => (text === '' ? null : parseVkey(text)),
   },
@@ -124,9 +124,7 @@ export const AGENT_SETTINGS = {
   },
   metricsAddress: {
     name: 'TM_METRICS_ADDR',
-    what:
-      'host:port on which to serve Prometheus metrics, without authentication: choose one that ' +
-      'only Prometheus can reach. Default: off.',
+    what: 'Private host:port on which to serve Prometheus metrics, without authentication.',
     fallback: '',
     parse: (text) => (text === '' ? null : address(text)),
   },
@@ -149,14 +147,14 @@ export const AGENT_SETTINGS = {
   canaries: {
     name: 'TM_CANARIES',
     what:
-      'The outside addresses that show that the agent’s own line works: tcp://host:port or http(s)://..., ' +
-      'comma-separated, or off. A private address does so for the local network. Default: Cloudflare’s and Quad9’s, on port 443.',
+      'Addresses for connectivity checks: tcp://host:port or http(s)://..., ' +
+      'comma-separated, or off. A private address tests the local network. Default: Cloudflare’s and Quad9’s, on port 443.',
     fallback: '',
     parse: canaries,
   },
   lastResortSeconds: {
     name: 'TM_LAST_RESORT_SECONDS',
-    what: 'How long no coordinator may answer before an agent that a channel names notifies it.',
+    what: 'Seconds without a coordinator before the last-resort alert.',
     fallback: '300',
     parse: integer(10, 86_400),
   },
@@ -189,7 +187,7 @@ export const AGENT_SETTINGS = {
 /** Apart from the others, because it is a secret. */
 export const JOIN_TOKEN_SETTING = {
   name: 'TM_JOIN_TOKEN',
-  what: 'Join token with which the agent joins when it starts, unless it has joined already.',
+  what: 'Token with which the agent joins at its first start.',
   fallback: '',
   parse: (text) => (text === '' ? null : text),
 } as const satisfies Setting<string | null>;

@@ -23,7 +23,7 @@ export const COMMAND_SETTINGS = {
     },
     TM_NETWORK: {
       fallback: 'local',
-      what: 'The name of the network, which is in everything signed.',
+      what: 'The name of the installation, which is in everything signed.',
     },
     TM_ALLOW_TARGETS: {
       fallback: '127.0.0.0/8,::1/128',

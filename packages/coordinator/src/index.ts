@@ -1,5 +1,5 @@
 export { readConfig, type CoordinatorConfig } from './config.ts';
-export { RUNBOOK_NAMES } from './messages/runbooks.ts';
+export { RUNBOOK_NAMES, findRunbookFile } from './messages/runbooks.ts';
 export {
   notifyCoordinatorDown,
   type CoordinatorDown,

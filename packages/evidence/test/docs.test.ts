@@ -44,19 +44,24 @@ const squeezed = (page: string) => page.replaceAll(/ {2,}/g, ' ').replaceAll(/-{
 /** The page with everything that comes from the code put in. */
 function written(page: string): string {
   let text = page;
-  const rowsOf = (checks: Readonly<Record<string, string>>) =>
-    Object.entries(checks).map(([code, title]) => [`\`${code}\``, title]);
+  // The page lists what a verifier lets pass. Its checks imply the refusals.
+  const passing = (rows: readonly (readonly string[])[]) =>
+    rows.filter((row) => row.at(-1)?.startsWith('refused') === false);
   for (const [name, rows] of [
     [
-      'checks',
-      [['code', 'what holds'], ['---', '---'], ...rowsOf({ ...CHECKS, ...FURTHER_CHECKS })],
-    ],
-    ['report-checks', [['code', 'what holds'], ['---', '---'], ...rowsOf(REPORT_CHECKS)]],
-    [
       'operator',
-      [['who holds', 'tries', 'result'], ['---', '---', '---'], ...OPERATOR_ROWS, ...REPORT_ROWS],
+      [
+        ['who holds', 'tries', 'result'],
+        ['---', '---', '---'],
+        ...passing([...OPERATOR_ROWS, ...REPORT_ROWS]),
+      ],
     ],
-    ['claims', [CLAIM_COLUMNS, CLAIM_COLUMNS.map(() => '---'), ...CLAIM_ROWS]],
+    [
+      'claims',
+      [CLAIM_COLUMNS, CLAIM_COLUMNS.map(() => '---'), ...passing(CLAIM_ROWS)].map((row) =>
+        row.slice(0, -1),
+      ),
+    ],
     ['limits', [['what', 'limit'], ['---', '---'], ...LIMITS]],
   ] as const) {
     const place = new RegExp(`<!-- ${name} -->\\n\\n(?:\\|.*\\n)*`);
@@ -72,7 +77,7 @@ function written(page: string): string {
 }
 
 describe('docs/evidence.md', () => {
-  it('matches the checks, the limits and the example of the code', () => {
+  it('matches the claims, the limits and the example of the code', () => {
     const page = readFileSync(PAGE, 'utf8');
     const expected = written(page);
     if (process.env['TM_UPDATE_DOCS'] === '1') writeFileSync(PAGE, expected);
@@ -94,10 +99,16 @@ describe('docs/evidence.md', () => {
     expect(changelog).toContain('- Format 2 of signed results:');
   });
 
-  it('describes every check', () => {
+  it('describes every check, in order', () => {
     const page = readFileSync(PAGE, 'utf8');
-    const section = page.slice(page.indexOf('The checks in detail'));
-    for (const code of Object.keys({ ...CHECKS, ...FURTHER_CHECKS }))
-      expect(section).toContain(`\`${code}\``);
+    const listCodes = (text: string, heads: RegExp) =>
+      (text.match(heads) ?? []).join().match(/\w+\.\w+/g);
+    const section = page.split(/^## /m).find((one) => one.startsWith('Checks, in order')) ?? '';
+    expect(listCodes(section, /^\d+\. `[^:]+:/gm)).toEqual(
+      Object.keys({ ...CHECKS, ...FURTHER_CHECKS }),
+    );
+    expect(listCodes(page, /The checks of a report, in order:.*?`\./gs)).toEqual(
+      Object.keys(REPORT_CHECKS),
+    );
   });
 });

@@ -58,7 +58,7 @@ const TABLE = {
   'websocket-bytes': { value: MIB, of: 'bytes in a WebSocket message' },
   'websocket-messages': { value: 10_000, of: 'WebSocket messages before the expected one' },
   'tcp-bytes': { value: 64 * KIB, of: 'bytes that a TCP conversation receives' },
-  'service-bytes': { value: MIB, of: 'bytes that a database or a broker answers' },
+  'service-bytes': { value: MIB, of: 'bytes in the response of a database or a broker' },
   'grpc-bytes': { value: 4 * KIB, of: 'bytes in a gRPC health response' },
   'vendor-feed-bytes': { value: 8 * MIB, of: "bytes in a vendor's status feed" },
   'crl-bytes': { value: 16_000_000, of: 'bytes in a certificate revocation list' },

@@ -28,7 +28,7 @@ export function scaled(fault: string, { full, fast, unit }: Scale): number {
 export const limitFor = ({ full, fast }: Scale, perUnitMs: number): number =>
   (isLongRun ? 60_000 : 600_000) + 2 * perUnitMs * (isLongRun ? full : fast);
 
-/** Prints a measurement, as used in docs/fault-tests.md. */
+/** Prints a measurement. */
 export function say(fault: string, what: string): void {
   process.stderr.write(`${fault}: ${what}\n`);
 }

@@ -1,4 +1,4 @@
-/** The statistics of docs/benchmarks/accuracy.md: each a count over rounds, beside theory and peers. */
+/** The statistics of docs/benchmarks.md#accuracy: each a count over rounds, beside theory and peers. */
 import type { Vote } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import { Rng } from '../kernel/rng.ts';

@@ -13,7 +13,10 @@ const FIELDS = (
   'traceparent http_traceparent request.headers.Traceparent request_Traceparent http_x_b3_traceid'
 ).split(' ');
 
-/** A bare id, or a header whose flags say that it is sampled: https://www.w3.org/TR/trace-context/#traceparent-header */
+/**
+ * A bare id, or a header whose flags say that it is sampled: https://www.w3.org/TR/trace-context/#traceparent-header
+ * An unsampled request has no trace to link to. A bare id, such as nginx's `$otel_trace_id`, does not say which it is.
+ */
 const TRACE_ID =
   /^(?:((?:[\da-f]{16}){1,2})|[\da-f]{2}-([\da-f]{32})-[\da-f]{16}-[\da-f][13579bdf])$/;
 

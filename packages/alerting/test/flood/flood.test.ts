@@ -1,4 +1,4 @@
-/** False and missed alarms in generated traffic; docs/benchmarks/traffic.md states the rates. */
+/** False and missed alarms in generated traffic. Real sites vary more. */
 import { describe, expect, test } from 'vitest';
 import {
   NO_BASELINE,

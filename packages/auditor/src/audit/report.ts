@@ -7,7 +7,7 @@ import { printable } from '@trustmonitor/cli-base/output/printable';
 import { checkLines } from '@trustmonitor/cli-base/output/table';
 import { plural } from '@trustmonitor/cli-base/output/words';
 
-/** Every check, in the order in which it is printed; `docs/log.md` lists the same. */
+/** Every check, in the order in which it is printed; `docs/keys.md` lists the same. */
 export const AUDIT_CHECKS = {
   'keyring.chain': 'The served key rings form an unbroken signed chain from the pinned root',
   'log.signature': 'The log signed its newest checkpoint',

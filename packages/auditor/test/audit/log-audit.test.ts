@@ -320,8 +320,8 @@ test('shows the first few faults and counts all of them', () => {
   ]);
 });
 
-test('docs/log.md lists every check in order', async () => {
-  const page = await readFile(new URL('../../../../docs/log.md', import.meta.url), 'utf8');
-  const rows = [...page.matchAll(/^\| `(\w+\.\w+)` +\| (.+?) +\|$/gm)];
-  expect(rows.map(([, code, text]) => [code, text])).toEqual(Object.entries(AUDIT_CHECKS));
+test('docs/keys.md lists every check in order', async () => {
+  const page = await readFile(new URL('../../../../docs/keys.md', import.meta.url), 'utf8');
+  const [list = ''] = /This recomputes the whole log.*?`\./s.exec(page) ?? [];
+  expect(list.match(/\w+\.\w+/g)).toEqual(Object.keys(AUDIT_CHECKS));
 });

@@ -10,7 +10,7 @@ import { scratchFolder } from '../../../cli/test/support/harness.ts';
 
 const DOCS = new URL('../../../../docs/', import.meta.url);
 const GUIDES =
-  'alerts anomalies assertions channels cron-jobs on-call reliability slos status-pages warnings';
+  'alerts assertions channels cron-jobs on-call reliability slos status-pages warnings';
 const hasExample = (page: string) =>
   readFileSync(new URL(`${page}.md`, DOCS), 'utf8').includes('```yaml');
 const REFERENCE = (await readdir(new URL('reference', DOCS)))

@@ -24,7 +24,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ['status', 'show what is up and what is down', () => import('./server/status.ts')],
     [
       'doctor',
-      'find problems in every part of the network',
+      'find problems in every part of the installation',
       () => import('./server/doctor/doctor.ts'),
     ],
     [
@@ -45,7 +45,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'run a coordinator, set up by TM_* variables',
       () => import('./server/coordinator.ts'),
     ],
-    ['agent', 'run an agent, or join it to a network', () => import('./agents/agent.ts')],
+    ['agent', 'run an agent, or join it to an installation', () => import('./agents/agent.ts')],
   ],
   'Connect:': [
     ['login', 'sign in to a server, and save it', () => import('./connect/login.ts')],
@@ -185,7 +185,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ['slas', 'manage SLAs and their monthly reports', () => import('./evidence/slas.ts')],
     ['verify', 'verify evidence offline', () => import('./evidence/verify/verify.ts')],
     ['log', 'audit and compare the transparency log', () => import('./evidence/log/log.ts')],
-    ['witness', 'watch the logs of other networks', () => import('./evidence/witness.ts')],
+    ['witness', 'watch the logs of other installations', () => import('./evidence/witness.ts')],
     ['release', 'sign and verify downloads', () => import('./server/release.ts')],
     ['keys', 'manage the key ring', () => import('./evidence/keys/keys.ts')],
   ],

@@ -1,5 +1,5 @@
 /** Every alert that the system can raise has a runbook, and its commands are real. */
-import { RUNBOOK_NAMES } from '@trustmonitor/coordinator';
+import { RUNBOOK_NAMES, findRunbookFile } from '@trustmonitor/coordinator';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -11,15 +11,6 @@ const FILES = readdirSync(FOLDER)
   .filter((file) => file !== 'README.md' && file !== 'installations.md')
   .toSorted();
 const pageOf = (file: string) => readFileSync(new URL(file, FOLDER), 'utf8');
-
-const SECTIONS = [
-  'What it is',
-  'Likely causes',
-  'First three steps',
-  'How to resolve',
-  'Roll back or fix forward',
-  'Escalation',
-];
 
 /** Commands are only inspected, never run. */
 const program = await programOf({ settings: { version: '0' } } as unknown as Context);
@@ -42,13 +33,19 @@ function faultOf(line: string): string | null {
   return unknown === undefined ? null : `${command.name()} has no option ${unknown}`;
 }
 
-test('every alert has a runbook', () => {
-  expect(FILES).toEqual(expect.arrayContaining(RUNBOOK_NAMES.map((name) => `${name}.md`)));
+const listAlertsOf = (file: string) =>
+  RUNBOOK_NAMES.filter((name) => findRunbookFile(name) === file);
+
+test('every alert has a runbook, and the index leads to it', () => {
+  expect(new Set(RUNBOOK_NAMES.map(findRunbookFile))).toEqual(new Set(FILES));
   expect(RUNBOOK_NAMES.length).toBeGreaterThan(10);
-  const listed = [...pageOf('README.md').matchAll(/^\| .*?\]\(([^)]+)\)/gm)].map(
-    ([, file]) => file,
+  const rows = [...pageOf('README.md').matchAll(/^\| .*?\]\(([^)]+)\)(.*)/gm)];
+  const listed = rows.flatMap(([, file, alerts = '']) =>
+    [...alerts.matchAll(/`(.+?)`/g)].map(([, name]) => `${name} ${file}`),
   );
-  expect(listed).toEqual(FILES);
+  expect(listed.toSorted()).toEqual(
+    RUNBOOK_NAMES.map((name) => `${name} ${findRunbookFile(name)}`),
+  );
 });
 
 describe.each(FILES)('%s', (file) => {
@@ -60,9 +57,13 @@ describe.each(FILES)('%s', (file) => {
       .map((section) => [section.split('\n', 1)[0], section.slice(section.indexOf('\n')).trim()]),
   );
 
-  test('answers every question', () => {
-    expect(page.startsWith(`# \`${file.replace(/\.md$/, '')}\`: `)).toBe(true);
-    expect([...sections.keys()]).toEqual(SECTIONS);
+  test('begins with its steps, and explains each of its alerts', () => {
+    const headed = [...page.matchAll(/^##? `(.+?)`: /gm)].map(([, name = '']) => name);
+    expect(headed.toSorted()).toEqual(listAlertsOf(file));
+    expect([...sections.keys()]).toEqual([
+      'First steps',
+      ...headed.map(() => expect.any(String) as unknown),
+    ]);
     for (const [name, text] of sections) expect([name, text.length > 20]).toEqual([name, true]);
   });
 
@@ -70,9 +71,9 @@ describe.each(FILES)('%s', (file) => {
     expect(page).not.toMatch(/journalctl -u|systemctl|\$DATABASE_URL|\.env|server (restart|stop)`/);
   });
 
-  test('has three steps with valid commands', () => {
-    const steps = (sections.get('First three steps') ?? '').split(/^\d\. /m).slice(1);
-    expect(steps).toHaveLength(3);
+  test('has two or three steps with valid commands', () => {
+    const steps = (sections.get('First steps') ?? '').split(/^\d\. /m).slice(1);
+    expect([2, 3]).toContain(steps.length);
     const blocks = steps.map((step) => /```sh\n([\s\S]*?)```/.exec(step)?.[1]?.trim() ?? '');
     const isDoable = (step: string) => /```sh|\]\(installations\.md/.test(step);
     expect(steps.filter((step) => !isDoable(step))).toEqual([]);

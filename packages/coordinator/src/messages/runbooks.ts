@@ -1,6 +1,6 @@
 /**
- * The runbooks of built-in alerts: pages in docs/runbooks, served at `/runbooks/NAME.md`. Tests
- * check that every message type is listed here and has its page.
+ * The runbooks of built-in alerts: pages in docs/runbooks, served at `/runbooks/NAME.md`. Messages
+ * that were sent link to these names, so none may go. Tests check that every message type has one.
  */
 import { NOTICE_TOPICS, type NoticeTopic, type Verdict } from '@trustmonitor/protocol';
 
@@ -63,6 +63,37 @@ export const RUNBOOK_NAMES: readonly RunbookName[] = [
     ...OTHERS,
   ]),
 ].toSorted();
+
+/** Alerts with the same first steps share a page, which has a section for each. */
+const SHARED_PAGES: Readonly<Record<string, readonly RunbookName[]>> = {
+  coordinator: [
+    'selfcheck.failing',
+    'database.away',
+    'broker.away',
+    'rounds.overdue',
+    'write.rejected',
+  ],
+  disk: ['disk.filling', 'resource.exhausted', 'backup.failing'],
+  dora: ['dora.change_failure_rate', 'dora.time_to_restore'],
+  evidence: ['evidence.failing', 'evidence.limit', 'evidence.discarded', 'timestamp.failing'],
+  incident: BY_VERDICT,
+  monitor: ['warning', 'monitor.flapping', 'monitor.anomalous'],
+  outbox: [
+    'outbox.growing',
+    'outbox.given_up',
+    'chat.disconnected',
+    'subscribers.failing',
+    'report.failing',
+  ],
+  paging: ['paging.gap', 'oncall.gap'],
+  region: ['region.lost', 'region.quarantined', 'quarantine.withheld', 'monitoring.agents_flagged'],
+};
+
+/** The file in docs/runbooks that has this runbook. */
+export function findRunbookFile(name: RunbookName): string {
+  const shared = Object.entries(SHARED_PAGES).find(([, names]) => names.includes(name));
+  return `${shared?.[0] ?? name}.md`;
+}
 
 /** The runbook for an incident's current or last verdict. */
 export function incidentRunbook(verdict: Verdict): RunbookName {

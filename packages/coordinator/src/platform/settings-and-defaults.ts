@@ -12,7 +12,7 @@ export interface SettingDescription {
 }
 
 const NETWORK = {
-  TM_NETWORK: { unset: 'required', what: 'The name of the network in the key ring.' },
+  TM_NETWORK: { unset: 'required', what: 'The name of the installation in the key ring.' },
   TM_NATS_URL: {
     unset: 'required',
     what: 'The brokers, as `nats://host:port` or `tls://host:port`.',
@@ -162,10 +162,10 @@ const INTEGRATIONS = {
     what: 'The [dead man’s switch](reliability.md#dead-mans-switch), optionally with `user:password@`. It is never logged.',
   },
   TM_DEADMAN_INTERVAL: { fallback: '60', what: 'Seconds between its requests, up to 86400.' },
-  TM_TIMESTAMP_URLS: { what: 'The [time-stamping authorities](log.md#time-stamps).' },
+  TM_TIMESTAMP_URLS: { what: 'The [time-stamping authorities](keys.md#time-stamps).' },
   TM_WITNESS_URLS: {
     unset: 'from the key ring',
-    what: '[External witnesses](log.md#external-witnesses), as `name=https://host/path`.',
+    what: '[External witnesses](keys.md#external-witnesses), as `name=https://host/path`.',
   },
   TM_RDAP_BOOTSTRAP_URL: {
     fallback: 'https://data.iana.org/rdap/dns.json',

@@ -7,6 +7,7 @@ import { type Message, buildStories, buildStory } from '../../src/messages/story
 import {
   RUNBOOK_BY_TYPE,
   RUNBOOK_NAMES,
+  findRunbookFile,
   runbookUrl,
   withoutSubject,
 } from '../../src/messages/runbooks.ts';
@@ -63,12 +64,14 @@ test('every message that has one links to it, in every readable format', () => {
   }
 });
 
-test('each is served as it is written', async () => {
+const FILES = [...new Set(RUNBOOK_NAMES.map(findRunbookFile))];
+
+test('each file is served as it is written', async () => {
   const app = Fastify();
   runbookRoutes(app);
-  for (const name of RUNBOOK_NAMES) {
-    const page = new URL(`../../../../docs/runbooks/${name}.md`, import.meta.url);
-    const answer = await app.inject(`/runbooks/${name}.md`);
+  for (const file of FILES) {
+    const page = new URL(`../../../../docs/runbooks/${file}`, import.meta.url);
+    const answer = await app.inject(`/runbooks/${file}`);
     expect([answer.statusCode, answer.body]).toEqual([200, await readFile(page, 'utf8')]);
     expect(answer.headers['content-type']).toBe('text/plain; charset=utf-8');
   }
@@ -83,6 +86,23 @@ test('each is served as it is written', async () => {
   await app.close();
 });
 
+test("an alert's address has the steps and its own section, and no other alert's", async () => {
+  const app = Fastify();
+  runbookRoutes(app);
+  for (const name of RUNBOOK_NAMES) {
+    const { body } = await app.inject(`/runbooks/${name}.md`);
+    expect(body.match(/^##? (`.+`|.+)/gm)).toEqual([
+      `# \`${name}\``,
+      '## First steps',
+      '## Cause and fix',
+    ]);
+  }
+  const { body } = await app.inject('/runbooks/outbox.given_up.md');
+  expect(body).toMatch(/channels test CHANNEL[^]*410 Gone[^]*### Texts and calls/);
+  expect(body).not.toContain('### Retries');
+  await app.close();
+});
+
 describe('a browser', () => {
   const app = Fastify();
   runbookRoutes(app);
@@ -93,16 +113,18 @@ describe('a browser', () => {
     [...page.matchAll(/class="button" href="\.\.(.*?)"/g)].map(([, path = '']) => path);
 
   test('gets a page that begins with its steps, and links only to what is served', async () => {
-    const served = [...RUNBOOK_NAMES, 'installations'].map((name) => `${name}.md`);
+    const served = [...FILES, 'installations.md'];
     const isConsole = (path: string) =>
       CONSOLE_PATHS.some((one) => one === path.replace(/[?#].*/, '').replace(/(?<=.\/).+/, '*'));
     for (const name of RUNBOOK_NAMES) {
       const page = await open(`${name}.md?incident=1&monitor=shop`);
-      expect(/<h2.*?>(.*?)</.exec(page)?.[1], name).toBe('First three steps');
+      expect(/<h2.*?>(.*?)</.exec(page)?.[1], name).toBe('First steps');
       expect(page, name).toMatch(/<\/ol>\n<p>See how to <a href="installations.md">/);
       expect(page.slice(page.indexOf('<body>')), name).not.toMatch(/`|##|\]\(/);
       const files = [...page.matchAll(/href="([^"]+\.md)/g)].map(([, file]) => file);
       expect(served, name).toEqual(expect.arrayContaining(files));
+      for (const [, anchor] of page.matchAll(/href="#(.*?)"/g))
+        expect(page, name).toContain(` id="${anchor}"`);
       expect(buttonsIn(page).filter((path) => !isConsole(path))).toEqual([]);
     }
   });

@@ -100,7 +100,7 @@ export function requireRingRoom(next: TrustedKeyRing, limits: Usage = RING_LIMIT
     'input.invalid',
     `the key ring would have ${describe(full, usage, limits)}${rest}`,
     {
-      hint: 'Nothing was changed. To grow further, start a second network: see /runbooks/evidence.limit.md on this server.',
+      hint: 'Nothing was changed. To grow further, start a second installation: see /runbooks/evidence.limit.md on this server.',
     },
   );
 }

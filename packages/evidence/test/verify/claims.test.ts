@@ -1,4 +1,4 @@
-/** The table "Claims and their bounds" of docs/evidence.md: each field is forged alone, with the server's keys. */
+/** "Claims and their bounds" in docs/evidence.md: each field is forged alone, with the server's keys. */
 import { expect, test } from 'vitest';
 import { IncidentPredicate, UptimePredicate } from '@trustmonitor/protocol';
 import { NOT_PROVEN, TAKEN_ON_TRUST } from '@trustmonitor/evidence';

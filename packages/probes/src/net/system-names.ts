@@ -6,7 +6,7 @@ import { codeOf, isExhausted, ProbeFailure } from '../failure.ts';
 import { isLocalhost, isPublicName } from './host-name.ts';
 import { chooseServers, readSplitDns } from './split-dns.ts';
 
-/** These files rarely change. DNS answers, by contrast, are never cached. */
+/** These files rarely change. DNS answers, by contrast, are never cached: that would hide a DNS outage. */
 const CACHE_MS = 5_000;
 
 const hostsOf = cachedFile(parseHosts);

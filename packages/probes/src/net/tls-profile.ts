@@ -83,7 +83,8 @@ interface ContextOptions {
 
 /**
  * Probes with the same settings share a context, which cuts a thousand handshakes from 710 to 526
- * ms of CPU. Sessions are never resumed: Node does that only when given one.
+ * ms of CPU. Sessions are never resumed, because that would hide a bad certificate. Node resumes one
+ * only when given it.
  */
 const contexts = new BoundedCache<SecureContext>(MAX_CONTEXTS);
 const anchors = new BoundedCache<TrustAnchors>(MAX_CONTEXTS);

@@ -24,7 +24,8 @@ export const AlertResource = Strict({
   id: Uuid7,
   kind: Type.String({
     examples: ['outage'],
-    description: 'See docs/reference/acknowledgements.md.',
+    description:
+      '`outage`, `warning`, `anomaly`, `burn`, `source`, `notice`, or `blind` for a notice that leaves monitors unchecked.',
   }),
   record: Nullable(
     Type.Enum(['incident', 'warning'], { description: 'What has its id, and more details.' }),

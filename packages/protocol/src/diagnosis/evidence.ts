@@ -45,9 +45,9 @@ export function evidenceFindings(
   return [
     check.failure === null
       ? passed
-      : fail('evidence', check.failure, 'see docs/runbooks/evidence.failing.md'),
+      : fail('evidence', check.failure, 'see /runbooks/evidence.failing.md on the server'),
     ...check.limits.map((limit) =>
-      warn('evidence limit', limit, 'see docs/runbooks/evidence.limit.md'),
+      warn('evidence limit', limit, 'see /runbooks/evidence.limit.md on the server'),
     ),
   ];
 }

@@ -245,7 +245,7 @@ const CERTIFICATE_WARN_MS = 30 * DAY_MS;
 /** Keys are reported separately. */
 function certificateFindings({ endings, at }: SystemResource): Finding[] {
   const certificates = endings.filter(({ name }) => /^(certificate|authority) /.test(name));
-  const advice = 'renew it and reload its server: see docs/runbooks/credential.ending.md';
+  const advice = 'renew it and reload its server: see /runbooks/credential.ending.md on the server';
   const soon = certificates.flatMap(({ name, endsAt }) => {
     const left = Date.parse(endsAt) - Date.parse(at);
     if (left <= 0)

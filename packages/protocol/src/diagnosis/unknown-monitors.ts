@@ -7,7 +7,8 @@ type Unknown = Pick<MonitorResource, 'id' | 'unable' | 'unknownReason'>;
 
 const MAX_REASONS = 10;
 const MAX_NAMED = 5;
-const ADVICE = 'their outages go unnoticed: see docs/runbooks/monitoring.unknown.md, or pause them';
+const ADVICE =
+  'their outages go unnoticed: see /runbooks/monitoring.unknown.md on the server, or pause them';
 
 /** One for each reason. */
 export function unknownFindings(monitors: readonly Unknown[]): Finding[] {

@@ -8,7 +8,7 @@ export function examineWatching(
   { checks }: Pick<HealthResource, 'checks'>,
   notices: readonly Pick<NoticeResource, 'topic' | 'detail'>[],
 ): Finding[] {
-  const runbook = (topic: string): string => `see docs/runbooks/${topic}.md`;
+  const runbook = (topic: string): string => `see /runbooks/${topic}.md on the server`;
   return [
     ...checks
       .filter(({ name }) => name === 'watching')

@@ -86,7 +86,7 @@ export const GateRequests = Strict({
 });
 export type GateRequests = Static<typeof GateRequests>;
 
-/** Chances are p-values in millionths; docs/gate.md names the tests. */
+/** Chances are p-values in millionths. `alerting/src/gate/exact.ts` has the tests. */
 export const GateTraffic = Strict({
   windowMs: Millis,
   /** The stage under test, or all stages together. */

@@ -61,7 +61,7 @@ const ShortDigest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 /** Larger bodies are skipped, because they would stall the agent. */
 export const MAX_SHAPED_BYTES = 65_536;
 
-/** Digests of an HTTP response's structure: see docs/anomalies.md. */
+/** Digests of an HTTP response's structure: see docs/warnings.md#anomalies. */
 const ResponseShape = Strict({
   /** Header names. */
   headers: ShortDigest,

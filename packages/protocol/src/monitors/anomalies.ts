@@ -32,7 +32,7 @@ export const AnomaliesInput = Type.Union(
       shape: Type.Optional(AnomalyMode),
     }),
   ],
-  { description: 'How to handle anomalous responses; see docs/anomalies.md.' },
+  { description: 'How to handle anomalous responses; see docs/warnings.md#anomalies.' },
 );
 export type AnomaliesInput = Static<typeof AnomaliesInput>;
 

@@ -241,7 +241,7 @@ export const MONITOR_FIELDS = {
       after: formatDuration(policy.confirmAfterMs),
     }),
     meaning:
-      '`after`: [how long it must fail](tuning.md) to open an incident; `rounds`: how many checks in that time',
+      '`after`: [how long it must fail](edits.md) to open an incident; `rounds`: how many checks in that time',
   },
   recover: {
     schema: Strict({ rounds: Rounds }),
@@ -273,7 +273,7 @@ export const MONITOR_FIELDS = {
     schema: Type.Array(Dependency, { maxItems: 32, uniqueItems: true }),
     role: 'schedule',
     written: ({ dependsOn }: Monitor): unknown => dependsOn,
-    meaning: 'see [dependencies](holds.md#dependencies)',
+    meaning: 'see [dependencies](why-paged.md#dependencies)',
   },
   vendor: {
     schema: Type.String({
@@ -315,7 +315,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     only: 'probed',
     written: (monitor: Monitor): unknown => anomalyPolicyOf(monitor),
-    meaning: 'see [anomalies](anomalies.md)',
+    meaning: 'see [anomalies](warnings.md#anomalies)',
   },
   publicFields: {
     schema: PublicFields,

@@ -1,4 +1,4 @@
-/** A monitor's `values`: numbers to chart, and texts whose changes are notified. See docs/values.md. */
+/** A monitor's `values`: numbers to chart, and texts whose changes are notified. See docs/assertions.md#values. */
 import Type, { type Static } from 'typebox';
 import { parseValueSource } from '../assertions/value-source.ts';
 import { checkKindOf } from '../check-definitions/check.ts';
@@ -99,7 +99,8 @@ export interface ValueMap extends Type.TRecord<'^[\\s\\S]*$', typeof ValueInput>
 
 const ValuesInput: ValueMap = Type.Record(Type.String(), ValueInput, {
   maxProperties: MAX_VALUES,
-  description: 'Numbers to chart, and texts whose changes are notified; see docs/values.md.',
+  description:
+    'Numbers to chart, and texts whose changes are notified; see docs/assertions.md#values.',
 }) as ValueMap;
 
 /** Not `MonitorInput`, whose type is derived from this file. */
@@ -176,5 +177,5 @@ export const VALUES_FIELD = {
   role: 'probe',
   only: 'probed',
   written: writtenValues,
-  meaning: '[numbers to chart, and texts to watch for changes](values.md)',
+  meaning: '[numbers to chart, and texts to watch for changes](assertions.md#values)',
 } as const;

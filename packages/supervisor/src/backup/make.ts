@@ -128,6 +128,6 @@ export function asFailure(cause: unknown, folder?: string): TrustMonitorError {
       cause,
     });
   }
-  const hint = 'see docs/runbooks/backup.failing.md';
+  const hint = 'see docs/runbooks/disk.md';
   return new TrustMonitorError('backup.failed', message, { hint, cause });
 }

@@ -42,7 +42,7 @@ export function command(context: Context): Command {
 
 function joinCommand(context: Context): Command {
   return new Command('join')
-    .description('join a network: create an agent’s keys on this machine and enrol them')
+    .description('create an agent’s keys on this machine, and enrol them')
     .option('--token-file <file>', 'file with the join token (default: prompt or standard input)')
     .option('--url <url>', 'the coordinator’s API (TM_URL, or the address in the token)')
     .option('--name <name>', 'name of the agent (default: the host name)')

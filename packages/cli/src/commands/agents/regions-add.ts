@@ -31,7 +31,7 @@ export function addRegionCommand(context: Context): Command {
   return withSigning(new Command('add'))
     .addOption(votingGroupOption(' (default: its id)'))
     .description(
-      'add a region, print the command that joins its first agent, and vouch for that agent',
+      'add a region, print the command that joins its first agent, and sign that agent’s keys',
     )
     .argument('<region>', 'its id, such as eu-west')
     .option('--name <name>', 'shown beside its id, in any script')
@@ -54,7 +54,7 @@ export function addRegionCommand(context: Context): Command {
 
 export function waitCommand(context: Context): Command {
   return withApi(new Command('wait'))
-    .description('wait until the agent of a new region is online and vouched for')
+    .description('wait until the agent of a new region is online and its keys are signed')
     .argument('<region>', 'its name')
     .action(async (region: string, _own: unknown, command: Command) => {
       const { awaitRegion } = await import('./regions-vouch.ts');

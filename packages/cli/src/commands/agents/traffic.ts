@@ -16,7 +16,7 @@ interface Options extends JsonOption {
 
 export function command(context: Context): Command {
   const test = new Command('test')
-    .description('show how an agent reads an access log, or every entry of a traffic file')
+    .description('show how an agent reads an access log, or all logs of a traffic file')
     .argument('<file>', 'an access log, also as .gz, or a traffic.yaml')
     .option('--format <format>', "nginx's log_format or Apache's LogFormat (detected)")
     .option(...jsonOption)

@@ -23,7 +23,7 @@ export function command(context: Context): Command {
 
 function serveCommand(context: Context): Command {
   return new Command('serve')
-    .description('cosign the logs of other networks (c2sp.org/tlog-witness)')
+    .description('cosign the logs of other installations (c2sp.org/tlog-witness)')
     .option('--name <name>', 'name of its key: your domain, such as witness.example/1')
     .option(
       '--log <vkey...>',

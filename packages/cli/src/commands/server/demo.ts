@@ -39,7 +39,7 @@ export function command(context: Context): Command {
       .option(...jsonOption)
       .action((options: Options) => run(variantIn(options) ?? mode, options, context));
   const region = ['--region <name...>', 'only for agents in these regions'] as const;
-  add('break', 'make the demo target answer 503', 'broken')
+  add('break', 'make the demo target return 503', 'broken')
     .addOption(new Option('--hard', 'refuse all connections instead').conflicts('region'))
     .addOption(new Option('--script', 'break only the script of its page /shop').conflicts('hard'))
     .addOption(

@@ -12,7 +12,7 @@ export const LIMITS = {
   'public-bytes': { value: 8 * 1024, of: 'bytes in a request that needs no token' },
   'public-values': { value: 2_000, of: 'values in a request that needs no token' },
   'join-bytes': { value: 64 * 1024, of: "bytes in a passkey, or in an agent's request to join" },
-  'form-bytes': { value: 256 * 1024, of: "bytes in a subscriber's form, or a phone's answer" },
+  'form-bytes': { value: 256 * 1024, of: "bytes in a subscriber's form, or a phone's response" },
   'apply-bytes': { value: 256 * 1024 * 1024, of: 'bytes in one plan or apply' },
   'apply-values': { value: 10_000_000, of: 'values in one plan or apply' },
   'apply-monitors': { value: 100_000, of: 'monitors in one plan or apply' },

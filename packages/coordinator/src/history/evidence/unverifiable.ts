@@ -9,6 +9,6 @@ export async function warningAbout(bytes: Uint8Array, root: RootFile): Promise<s
   if (failed === undefined) return null;
   return (
     `This file does not verify (${failed.code}), so do not hand it out as evidence. Incidents between a loss ` +
-    'of witnesses and `log unblock` never do: see "If witnesses are lost permanently" in docs/log.md.'
+    'of witnesses and `log unblock` never do: see "If witnesses are lost permanently" in docs/keys.md.'
   );
 }

@@ -7,7 +7,7 @@ import { firstKeptMs } from './drop-expired.ts';
 
 type Setting = Pick<Retention, 'rawDays'>;
 
-/** Packed, from docs/benchmarks/storage.md. A result is between that of a constant page and of a changing one. */
+/** Packed, from `npm run bench -- storage`. A result is between that of a constant page and of a changing one. */
 const BYTES = { result: 110, batch: 380, checkpoint: 1_300 };
 /** A small network has a batch from each agent every five seconds, and a checkpoint every ten. */
 const MOST_A_DAY = { batchesOfAgent: DAY_MS / 5_000, checkpoints: DAY_MS / 10_000 };

@@ -52,7 +52,10 @@ export interface AckLink {
   readonly isFromMemory: boolean;
   /** Whether a bare POST acknowledges. Never for a link that was sent as text. */
   readonly takesPost: boolean;
-  /** Three digits that the page shows, and that a person types in a browser that is not known. */
+  /**
+   * Three digits that the page shows, and that a person types in a browser that is not known. They stop link previews and
+   * mail scanners, though not a program that follows the page's instruction.
+   */
   readonly number: string;
   /** In the zone of the channel, as its message was. */
   readonly time: LocalTime;

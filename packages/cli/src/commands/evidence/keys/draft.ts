@@ -65,7 +65,7 @@ function reviewOf(before: TrustedKeyRing, ring: KeyRing): string {
 
 export function publishCommand(context: Context): Command {
   return withApi(new Command('publish'))
-    .description('publish a signed draft, or the answer to a request')
+    .description('publish a signed draft, or the response to a request')
     .argument('<draft>', 'file with enough signatures')
     .action(async (draft: string, options: ApiOptions) => {
       const text = await readText(draft);

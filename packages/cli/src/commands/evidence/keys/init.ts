@@ -37,7 +37,7 @@ interface Options {
 
 export function initCommand(context: Context): Command {
   return new Command('init')
-    .description('create the keys of a new network and its first key ring')
+    .description('create the keys of a new installation and its first key ring')
     .option(...dataOption)
     .option('--network <name>', 'its name (TM_NETWORK)')
     .option(

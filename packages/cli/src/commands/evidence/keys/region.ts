@@ -34,7 +34,7 @@ export function regionCommand(context: Context): Command {
 function addCommand(context: Context): Command {
   return withRoot(new Command('allow'))
     .addOption(votingGroupOption().makeOptionMandatory())
-    .description('only let agents join a region; `regions add` also invites one and vouches for it')
+    .description('only let agents join a region; `regions add` also invites one and signs its keys')
     .argument('<region>', 'its name')
     .option('--operator <name>', 'who runs agents there')
     .addOption(

@@ -9,7 +9,7 @@ import { isDeferred, withRoot, type ChangeOptions } from './options.ts';
 
 export function strictCommand(context: Context): Command {
   return withRoot(new Command('strict'))
-    .description('have the root vouch, and write a root file that refuses weaker evidence')
+    .description('sign the agents’ keys, and write a root file that refuses weaker evidence')
     .action((options: ChangeOptions) => makeStrict(options, context));
 }
 

@@ -17,7 +17,7 @@ interface Options extends ChangeOptions {
 
 export function vouchCommand(context: Context): Command {
   return withRoot(new Command('vouch'))
-    .description('have the root sign for the agents that joined, and for the witnesses')
+    .description('sign the keys of new agents and witnesses with the root key')
     .addOption(
       new Option('--voters <which>', 'how much voting power agents that join later may have')
         .choices(['minority', 'any'])

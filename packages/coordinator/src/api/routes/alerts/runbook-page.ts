@@ -33,9 +33,19 @@ export const runbookPolicy = (): string =>
   `default-src 'none'; style-src 'sha256-${hash('sha256', STYLE, 'base64')}'; ` +
   "font-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-const STEPS = '## First three steps\n';
+const STEPS = '## First steps\n';
 const ADVICE =
   'See how to [run commands and change settings](installations.md) on your installation.\n';
+
+/** Cuts a shared page down to its steps and one alert's section. Any other page stays whole. */
+export function selectAlert(page: string, name: string): string {
+  const sections = page.split(/^(?=## )/m);
+  const own = sections.find((section) => section.startsWith(`## \`${name}\`: `));
+  if (own === undefined) return page;
+  const [heading = '', ...body] = own.trimEnd().split('\n');
+  const steps = sections.find((section) => section.startsWith(STEPS)) ?? '';
+  return `${heading.slice(1)}\n\n${steps}## Cause and fix\n${body.join('\n')}\n`;
+}
 
 export function renderRunbook(text: string, reading: Reading): string {
   const [, heading = '', body = ''] = /^# (?:`[^`]+`: )?(.*)\n([^]*)$/.exec(text) ?? [];

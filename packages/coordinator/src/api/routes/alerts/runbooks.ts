@@ -3,11 +3,11 @@
  * browsers, and as Markdown to programs.
  */
 import { readFile } from 'node:fs/promises';
-import { RUNBOOK_NAMES } from '../../../messages/runbooks.ts';
+import { RUNBOOK_NAMES, findRunbookFile } from '../../../messages/runbooks.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
 import type { Router } from '../../http/context.ts';
-import { renderRunbook, runbookPolicy } from './runbook-page.ts';
+import { renderRunbook, runbookPolicy, selectAlert } from './runbook-page.ts';
 
 /** The same from `src` and `dist`. */
 const FOLDER = new URL('../../../../../../docs/runbooks/', import.meta.url);
@@ -21,13 +21,24 @@ interface Asked {
 const idIn = (value: unknown): string | null =>
   typeof value === 'string' && /^[a-z0-9][a-z0-9-]{0,99}$/.test(value) ? value : null;
 
+/** The file behind each address. Messages link to an alert's name, and runbooks to each other's files. */
+const FILES = new Map<string, string>([
+  ...RUNBOOK_NAMES.map((name) => [`${name}.md`, findRunbookFile(name)] as const),
+  ...[...RUNBOOK_NAMES.map(findRunbookFile), 'installations.md'].map(
+    (file) => [file, file] as const,
+  ),
+]);
+
 export function runbookRoutes(app: Router): void {
-  const files = [...RUNBOOK_NAMES, 'installations'].map((name) => `${name}.md`);
   app.get<Asked>('/runbooks/:file', PUBLIC_PAGE, async ({ params, query, headers }, reply) => {
     const { file } = params;
     // Only listed names become paths.
-    if (!files.includes(file)) throw notFound(`runbook ${file}`, `There are: ${files.join(', ')}.`);
-    const text = await readFile(new URL(file, FOLDER), 'utf8');
+    const stored = FILES.get(file);
+    if (stored === undefined) {
+      throw notFound(`runbook ${file}`, `There are: ${[...FILES.keys()].join(', ')}.`);
+    }
+    const page = await readFile(new URL(stored, FOLDER), 'utf8');
+    const text = selectAlert(page, file.replace(/\.md$/, ''));
     reply.header('vary', 'accept');
     if (headers.accept?.includes('text/html') !== true) {
       return secured(reply, null).type('text/plain; charset=utf-8').send(text);
