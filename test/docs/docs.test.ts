@@ -77,6 +77,15 @@ test('the ten pages to start with have at most 8,000 words, as `wc -w` counts th
   expect(words.length).toBeLessThanOrEqual(8_000);
 });
 
+test('the docs have at most 90,000 words, and the guides 50,000', () => {
+  const count = (pages: string[]) => pages.flatMap((page) => read(page).match(/\S+/g) ?? []).length;
+  const pages = DOCUMENTS.filter((path) => path.startsWith('docs/'));
+  const notGuides =
+    /^docs\/(?:runbooks\/|contributing\/|(?:benchmarks|evidence|cli|configuration|errors|failures|limits|metrics|reference\/monitors)\.md)/;
+  expect(count(pages)).toBeLessThanOrEqual(90_000);
+  expect(count(pages.filter((path) => !notGuides.test(path)))).toBeLessThanOrEqual(50_000);
+});
+
 function leadsNowhere(address: string): boolean {
   const [page = '', anchor] = address.split('#');
   if (!existsSync(join(ROOT, page))) return true;

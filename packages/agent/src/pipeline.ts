@@ -196,7 +196,7 @@ async function findUnsupported(log: Logger): Promise<readonly CheckType[]> {
   if (reason === null) return [];
   log.warn(
     { reason },
-    'icmp checks cannot be run here, and other regions are asked for them: see docs/reference/network-checks.md#ping',
+    'icmp checks cannot be run here, and other regions are asked for them: see docs/runbooks/monitoring.unknown.md#if-icmp-checks-do-not-run',
   );
   return ['icmp'];
 }
