@@ -27,7 +27,7 @@ export const COMMAND_SETTINGS = {
     },
     TM_ALLOW_TARGETS: {
       fallback: '127.0.0.0/8,::1/128',
-      what: 'The private addresses that the demo’s agents may probe. A machine’s own agent also gets `10.0.0.0/8`, `172.16.0.0/12` and `192.168.0.0/16` unless this is set.',
+      what: 'The private addresses that its agents may probe. Outside the demo, the default also has `10.0.0.0/8`, `172.16.0.0/12` and `192.168.0.0/16`.',
     },
     DATABASE_URL: { unset: 'a local server', what: 'Your own PostgreSQL.' },
     TM_NATS_URL: { unset: 'a local server', what: 'Your own NATS.' },
