@@ -133,7 +133,7 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the checks ran on a busy agent'
           description: Their response times include the agent's own delay. Give the agents more CPU.
-          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/disk.md#resourceexhausted-a-machine-has-run-out-of-disk-memory-or-file-descriptors
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/disk.md#resourceexhausted-a-machine-has-run-out-of-disk-memory-cpu-or-file-descriptors
 
       - alert: TrustMonitorSetAside
         expr: sum(increase(trustmonitor_set_aside_total[1h])) > 0
