@@ -21,6 +21,7 @@ import {
 import { decodeText } from './charset.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { Answer, emptyObservation, emptyPhases } from './observation.ts';
+import { onAbort } from './on-abort.ts';
 import type { Issued } from './x509.ts';
 import { echoesOf, redacted, quoteSafely, withoutSecrets } from './secrets.ts';
 import { stalledMs, watchStalls } from './stalls.ts';
@@ -108,7 +109,7 @@ export class Run {
     this.timeoutMs = Math.max(0, Math.min(timeoutMs, leftMs));
     this.deadlineAt = this.startedAt + this.timeoutMs;
     this.startTimer();
-    runsOf(context.signal).add(this);
+    this.onClose(onAbort(context.signal, () => this.abort()));
     if (context.signal.aborted) this.abort();
     else if (this.remainingMs() <= 0) {
       this.stopped = new ProbeFailure('job_expired', 'the deadline had passed before the attempt');
@@ -276,7 +277,6 @@ export class Run {
     this.endedAt ??= this.lap();
     clearTimeout(this.timer);
     this.unwatchStalls();
-    runsOf(this.context.signal).delete(this);
     while (this.closers.length > 0) this.closers.pop()?.();
   }
 
@@ -400,20 +400,6 @@ export class Run {
     this.stopped = failure;
     for (const reject of this.waiting) reject(failure);
   }
-}
-
-/** An agent's attempts share one signal: one listener serves all of them. */
-const runs = new WeakMap<AbortSignal, Set<Run>>();
-
-function runsOf(signal: AbortSignal): Set<Run> {
-  const known = runs.get(signal);
-  if (known !== undefined) return known;
-  const created = new Set<Run>();
-  runs.set(signal, created);
-  signal.addEventListener('abort', () => {
-    for (const run of created) run.abort();
-  });
-  return created;
 }
 
 /** Only a failure of the target or its resolver counts as down. */
