@@ -24,9 +24,24 @@ export async function query(data, text) {
 
 export const WAL_SEGMENT_BYTES = 16 * 1_024 * 1_024;
 
-/** Ends a checkpoint cycle, and returns what the database then holds. A reused WAL segment keeps its inode. */
-export async function endCycle(data) {
-  await query(data, 'checkpoint');
+/** Ends a checkpoint cycle, unless the window is shorter than one: it would then be charged too many checkpoints. */
+export async function endCycle(data, windowMs) {
+  const [{ setting }] = await query(
+    data,
+    "select setting from pg_settings where name = 'checkpoint_timeout'",
+  );
+  if (windowMs >= setting * 1_000) await query(data, 'checkpoint');
+}
+
+/** The topics of the notices that were open at some time since `sinceMs`. */
+export async function listNotices(data, sinceMs) {
+  const isOpen = `ended_at is null or ended_at >= to_timestamp(${sinceMs / 1_000})`;
+  const rows = await query(data, `select distinct topic from notice where ${isOpen} order by 1`);
+  return rows.map(({ topic }) => topic);
+}
+
+/** What the database holds. A reused WAL segment keeps its inode. */
+export async function countStored(data) {
   const folder = join(data, 'postgres/data/pg_wal');
   const files = await Promise.all((await readdir(folder)).map((name) => stat(join(folder, name))));
   const segments = files.filter(({ size }) => size === WAL_SEGMENT_BYTES).map(({ ino }) => ino);

@@ -10,8 +10,8 @@ const run = (file, ...args) => execFileSync(file, args, { stdio: 'pipe' }).toStr
 export function mountDisk(folder, atEnd) {
   mkdirSync(folder);
   try {
-    // A journal's writes depend on its settings, and lazy initialisation would write during the window.
-    const features = ['-O', '^has_journal', '-E', 'lazy_itable_init=0'];
+    // It has a journal, as users' disks do. Lazy initialisation would write during the window.
+    const features = ['-E', 'lazy_itable_init=0,lazy_journal_init=0'];
     run('mkfs.ext4', '-q', ...features, `${folder}.img`, '8G');
     run('mount', '-o', 'loop', `${folder}.img`, folder);
   } catch (error) {

@@ -1,7 +1,7 @@
 // The tables of the row `system`.
 import { FLEETS, INTERVAL_MS } from '../fleets.mjs';
 
-export const [OURS, BESIDE, REFERENCE] = ['TrustMonitor', 'beside', 'reference'];
+export const [OURS, BESIDE, REFERENCE, KUMA] = ['TrustMonitor', 'beside', 'reference', 'Kuma'];
 /** Of the reference's error. */
 const WANTED_WITHIN_MS = { median: 3, p95: 10 };
 /** A time is too long by more than 2 ms or a tenth. The known time lacks the handshake, so compare with the reference. */
@@ -48,8 +48,13 @@ export function summarise(measured, title, windowMs) {
     ours: round(read(ours), 1),
     reference: other && round(read(other), 1),
   });
-  const [reference, beside] = [find(REFERENCE), find(BESIDE)];
+  const [reference, beside, kuma] = [find(REFERENCE), find(BESIDE), find(KUMA)];
   const cpuS = ({ cpuMs }) => cpuMs / 1_000;
+  const compareWith = (other, option) => [
+    row(`CPU in s, to ${option}`, cpuS, other),
+    row(`memory in MB, to ${option}`, ({ pssMb }) => pssMb, other),
+    row(`MB written, to ${option}`, (one) => one.written / 1e6, other),
+  ];
   const written = row('GB written a day', (one) => gbPerDay(one.written, windowMs), reference);
   if (ours.probes === 0) return [written];
   const errorRows = Object.entries(WANTED_WITHIN_MS).flatMap(([figure, withinMs]) =>
@@ -73,8 +78,8 @@ export function summarise(measured, title, windowMs) {
     written,
     row('CPU in s', cpuS, reference),
     row('memory in MB', ({ pssMb }) => pssMb, reference),
-    row('CPU in s, to --beside', cpuS, beside),
-    row('MB written, to --beside', ({ written }) => written / 1e6, beside),
+    ...(kuma ? compareWith(kuma, '--kuma') : []),
+    ...(beside ? compareWith(beside, '--beside') : []),
     row('monitors that fill a core of the agent, to --beside', monitorsPerCore, beside),
   ];
   if (!find(OURS, 'real') || !find(OURS, 'flapping')) return rows;

@@ -3,18 +3,21 @@
 //     [--rows system,agent,start,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
 //     [--warm-up 180] [--window 1800] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
 //     [--fleets real,flapping,plain] [--beside VERSION|FOLDER] [--kuma FOLDER] [--statements] [--wait-for FILE]
-//     [--names 1] [--no-reference]
+//     [--names 1] [--no-reference] [--starve 120]
 //
-// `--beside` and `--kuma` check the same sites with another release or an installed checkout of Uptime Kuma 2. Kuma
-// starts about 90 monitors a minute, so allow for that in `--warm-up`, or create the file of `--wait-for` to end it.
+// `--beside` and `--kuma` check the same sites in the same window, with another build or an installed Uptime Kuma 2.
+// `--starve` adds a window of so many seconds, in which each stack has half the CPU time that it used before.
+// `--wait-for` extends the warm-up until that file exists. A `--window` under 1800 has no checkpoint, so its writes are lower bounds.
 // `--names` puts the sites on so many host names. `--monitors 0` measures an idle system. `--statements` adds a minute that counts statements and flushes.
 //
 // The rows other than `system` use the plain fleet. `hours` runs `--quicken` times as fast, which overstates memory:
 // every statement seems slow, and slow statements open more connections. `month` makes `--rounds` probes. For
 // `commands`, unset NODE_EXTRA_CA_CERTS, which slows every start of Node.js and flatters the ratio.
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildProgram, PROGRAM } from '../../scripts/build/program.ts';
 import { FLEETS } from '../fleets.mjs';
+import { isKuma } from '../reference/kuma.ts';
 import { measureCommands } from './commands.mjs';
 import { round } from './figures.mjs';
 import { measureHours } from './hours.mjs';
@@ -63,6 +66,7 @@ const { values } = parseArgs({
     beside: { type: 'string' },
     fleets: { type: 'string', default: 'real' },
     kuma: { type: 'string' },
+    starve: { type: 'string' },
     statements: { type: 'boolean', default: false },
     'wait-for': { type: 'string' },
     'no-reference': { type: 'boolean', default: false },
@@ -92,6 +96,8 @@ if (chosen.includes('system') && process.getuid() !== 0) {
   console.error('The row "system" gives each system a disk and a name server: run it as root.');
   process.exit(2);
 }
+if (values.kuma !== undefined && !isKuma(values.kuma))
+  refuse('kuma', 'the folder of an installed Uptime Kuma 2');
 const options = {
   monitors: numbersIn('monitors', 0),
   names: values.names && numbersIn('names')[0],
@@ -104,7 +110,8 @@ const options = {
   program: values.program ?? PROGRAM,
   fleets: namesIn('fleets', FLEETS),
   beside: values.beside && (await locateProgram(values.beside)),
-  kuma: values.kuma,
+  kuma: values.kuma && resolve(values.kuma),
+  starveMs: values.starve && numbersIn('starve')[0] * 1_000,
   hasReference: !values['no-reference'],
   statements: values.statements,
   waitFor: values['wait-for'],

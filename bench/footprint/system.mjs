@@ -4,15 +4,17 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { FLEETS, INTERVAL_MS, pageOf } from '../fleets.mjs';
-import { startKuma } from '../reference/kuma.mjs';
+import { confine } from '../overload/confine.ts';
+import { startKuma } from '../reference/kuma.ts';
 import { NO_REFERENCE, startReference } from '../reference/prometheus.mjs';
-import { countMinute, endCycle, WAL_SEGMENT_BYTES } from './database.mjs';
+import { countMinute, countStored, endCycle, listNotices, WAL_SEGMENT_BYTES } from './database.mjs';
 import { mountDisk } from './disk.mjs';
 import { measureError, readMetrics } from './error.mjs';
-import { BESIDE, OURS, printSystems, REFERENCE, round, summarise } from './figures.mjs';
+import { BESIDE, KUMA, OURS, printSystems, REFERENCE, round, summarise } from './figures.mjs';
 import { startNames } from './names.mjs';
 import { inScratch, readPids, startTarget, startUp } from './stack.mjs';
-import { measureUsage, sum } from './usage.mjs';
+import { halfOfItsCpu, tabulateStarved } from './starved.ts';
+import { listProcesses, measureUsage, sum } from './usage.mjs';
 
 export const STACKS = { 'one-agent': ['--no-demo'], demo: [] };
 
@@ -30,7 +32,11 @@ export async function measureSystem(stack, monitors, options) {
     await pause(options.warmUpMs);
     while (options.waitFor !== undefined && !existsSync(options.waitFor)) await pause(200);
     console.log(`measuring after ${round((performance.now() - startedAt) / 60_000, 1)} minutes`);
-    const costs = await Promise.all(systems.map((one) => measure(one, run)));
+    const costs = await Promise.all(systems.map((one) => measureWindow(one, run.windowMs)));
+    const restarted = costs.find(({ restarts }) => restarts > 0);
+    if (restarted)
+      throw new Error(`${restarted.label}: a process was restarted, so its figures say nothing`);
+    console.log('measured; reading the response times');
     const errors = await Promise.all(systems.map((one) => measureError(one, monitors)));
     const measured = costs.map((one, i) => ({ ...one, errors: errors[i] }));
     printSystems(measured, options.windowMs);
@@ -40,8 +46,21 @@ export async function measureSystem(stack, monitors, options) {
       const counts = stacks.map(async ({ label, data }) => [label, await countMinute(data)]);
       console.table(Object.fromEntries(await Promise.all(counts)));
     }
+    if (options.starveMs) await measureStarved(costs, run);
     return summarise(measured, title, options.windowMs);
   });
+}
+
+/** The references stop, and each stack gets half the CPU time that it used in its calm window. */
+async function measureStarved(systems, { starveMs, atEnd }) {
+  await Promise.all(systems.map((one) => one.stop?.()));
+  console.log('starving');
+  const calm = systems.filter(({ data }) => data !== undefined);
+  const starve = (one) => () => confine(listProcesses(one.pids), halfOfItsCpu(one), atEnd);
+  const starved = await Promise.all(calm.map((one) => measureWindow(one, starveMs, starve(one))));
+  console.table(tabulateStarved(calm, starved));
+  for (const { label, notices } of starved)
+    console.log(`${label}, starved: notices: ${notices.join(', ') || 'none'}`);
 }
 
 /** A first start may download a server, which the fleet's name server would prevent. */
@@ -73,9 +92,9 @@ async function startSystems(fleet, run) {
       return reference;
     };
   }
-  if (isFirst && kuma) {
-    const theirs = { checkout: kuma, intervalMs: INTERVAL_MS, env, wrapper };
-    starts.Kuma = (where) => startKuma({ ...theirs, ...where }, atEnd);
+  if (isFirst && kuma && monitors > 0) {
+    const theirs = { installation: kuma, intervalMs: INTERVAL_MS, env, wrapper };
+    starts[KUMA] = (where) => startKuma({ ...theirs, ...where }, atEnd);
   }
   const systems = [];
   for (const [name, start] of Object.entries(starts)) {
@@ -88,41 +107,58 @@ async function startSystems(fleet, run) {
   return systems;
 }
 
-async function measure(system, { windowMs }) {
-  const { name, label, target, readWritten, data, pids } = system;
+/** `limit` may confine the system, and returns how to lift that. Nothing is asked of a system while it is confined. */
+async function measureWindow(system, windowMs, limit) {
+  const { name, target, readWritten, data, pids } = system;
   const countProbes = async () => (await target.counts())[name] ?? 0;
-  const before = data && (await endCycle(data));
-  const [writtenBefore, probesBefore] = [readWritten(), await countProbes()];
+  if (data) await endCycle(data, windowMs);
+  const before = data && (await countWork(system));
+  const [writtenBefore, probesBefore, sinceMs] = [readWritten(), await countProbes(), Date.now()];
+  const lift = limit?.();
   const processes = await measureUsage(pids, windowMs);
   const probes = (await countProbes()) - probesBefore;
-  const added = data && addedBetween(before, await endCycle(data));
+  lift?.();
+  if (data) await endCycle(data, windowMs);
+  const written = readWritten() - writtenBefore;
+  const added = data && addedBetween(before, await countWork(system));
   const running = Object.values(data === undefined ? pids : await readPids(data));
-  if (running.some((pid) => !Object.values(pids).includes(pid))) {
-    throw new Error(`${label}: a process was restarted, so its figures say nothing`);
-  }
   const total = (field) => sum(Object.values(processes).map((one) => one[field]));
   return {
     ...system,
     ...added,
+    windowMs,
     processes,
     probes,
     cpuMs: total('cpuMs'),
     pssMb: total('pssMb'),
     // A young database fills each new segment with zeros. An older one reuses its segments.
-    written: readWritten() - writtenBefore - (added?.newSegments ?? 0) * WAL_SEGMENT_BYTES,
+    written: written - (added?.newSegments ?? 0) * WAL_SEGMENT_BYTES,
+    restarts: running.filter((pid) => !Object.values(pids).includes(pid)).length,
+    notices: data && (await listNotices(data, sinceMs)),
   };
 }
 
-const addedBetween = (before, after) => ({
-  incidents: after.incidents - before.incidents,
-  batches: after.batches - before.batches,
-  newSegments: after.segments.filter((inode) => !before.segments.includes(inode)).length,
+async function countWork(stack) {
+  const [metrics, stored] = await Promise.all([readMetrics(stack), countStored(stack.data)]);
+  const lines = metrics.split('\n');
+  const count = (series) =>
+    sum(lines.filter((line) => line.startsWith(series)).map((line) => Number(line.split(' ')[1])));
+  return {
+    ...stored,
+    rounds: count('trustmonitor_rounds_total'),
+    undecided: count('trustmonitor_rounds_total{verdict="unknown"}'),
+    results: count('trustmonitor_results_total'),
+  };
+}
+
+const addedBetween = ({ segments, ...counts }, after) => ({
+  ...Object.fromEntries(Object.entries(counts).map(([name, n]) => [name, after[name] - n])),
+  newSegments: after.segments.filter((inode) => !segments.includes(inode)).length,
 });
 
 /** Shows that a system has judged the fleet as it is. */
 async function describeStates(system) {
   if (system.countUp) return `${await system.countUp()} up`;
-  if (system.data === undefined) return 'states are not read';
   const states = (await readMetrics(system)).matchAll(
     /^trustmonitor_monitors\{\w+="(\w+)"\} ([1-9]\d*)/gm,
   );

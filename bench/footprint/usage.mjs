@@ -29,6 +29,11 @@ function treeOf(pid, named) {
   return [pid, ...children.flatMap((child) => treeOf(child, named))];
 }
 
+/** The processes in `pids`, and their descendants. */
+export const listProcesses = (pids) => [
+  ...new Set(Object.values(pids).flatMap((pid) => treeOf(pid, []))),
+];
+
 /** Fields 14 to 17 of proc(5). They include the children that have ended. */
 function cpuMs(pid) {
   const stat = read(pid, 'stat');

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { query } from '../footprint/database.mjs';
 import { readPids } from '../footprint/stack.mjs';
 import { readTreeCpuMs } from '../footprint/usage.mjs';
-import { confine } from './confine.mjs';
+import { confine } from './confine.ts';
 import { waitFor } from './stack.mjs';
 
 /** Subscribers are notified two minutes after an incident, and so during the recovery. */
@@ -27,7 +27,7 @@ export function failAll(stack) {
 export async function runOutage(stack, limits, atEnd) {
   const { world, data, folder, pids } = stack;
   const size = world.fleet.monitors.length;
-  const lift = await confine(pids.coordinator, limits, atEnd);
+  const lift = confine([pids.coordinator], limits, atEnd);
   const [beganMs, cpuBeforeMs] = [Date.now(), readTreeCpuMs(pids.coordinator)];
   await failAll(stack);
   const allRoutedMs = Date.now() - beganMs;
@@ -37,7 +37,7 @@ export async function runOutage(stack, limits, atEnd) {
   await waitFor('the recoveries', async () => (await countAlerts(stack)) === 0.3 * size, 2_000);
   await pause(recoveredMs + RECOVERY_MS - Date.now());
   const cpuMs = readTreeCpuMs(pids.coordinator) - cpuBeforeMs;
-  await lift();
+  lift();
   // A gap is notified only once it has ended.
   await waitFor('the self-check', async () => (await fetch(`http://${stack.address}/readyz`)).ok);
 
