@@ -733,6 +733,26 @@ begin
   return null;
 end $function$;
 
+CREATE OR REPLACE FUNCTION public.select_newest_minutes(monitor_ids text[], since timestamp with time zone)
+ RETURNS TABLE(monitor text, at_ms double precision, minute text)
+ LANGUAGE plpgsql
+ STABLE
+ SET plan_cache_mode TO 'force_generic_plan'
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_sort TO 'off'
+ SET jit TO 'off'
+AS $function$
+begin
+  return query
+    select id, date_part('epoch', newest.at) * 1000, newest.sums ->> id
+      from unnest(monitor_ids) as id,
+           lateral (select d.sheet from rollup_due d
+                     where d.level = 'hour' and d.monitor = id and d.at > since order by d.at desc limit 1) as due,
+           lateral (select s.at, s.sums from minute_sheet s
+                     where s.sheet = due.sheet and s.sums ? id order by s.at desc limit 1) as newest;
+end $function$;
+
 CREATE OR REPLACE FUNCTION public.send_signal(channel text, payload text)
  RETURNS void
  LANGUAGE plpgsql

@@ -52,13 +52,7 @@ export async function selectNewestMinutes(
   monitors: readonly string[],
 ): Promise<{ monitor: string; regions: RegionRow[] }[]> {
   const { rows } = await db.query<{ monitor: string; atMs: number; text: string }>(
-    `select w.monitor, date_part('epoch', newest.at) * 1000 as "atMs", newest.text
-       from unnest($1::text[]) as w (monitor),
-            lateral (select s.* from (select sheet from rollup_due
-                                       where level = 'hour' and monitor = w.monitor and at > $now - interval '2 hours'
-                                       order by at desc limit 1) as d,
-                            lateral (select at, sums ->> w.monitor as text from minute_sheet
-                                      where sheet = d.sheet and sums ? w.monitor order by at desc limit 1) as s) as newest`,
+    `select monitor, at_ms as "atMs", minute as text from select_newest_minutes($1::text[], $now - interval '2 hours')`,
     [textArray(monitors)],
   );
   return rows.map(({ monitor, atMs, text }) => ({ monitor, regions: parseRegions(atMs, text) }));
