@@ -89,10 +89,11 @@ function withoutNamedMonitors({ detail, subjectName }: AuditResource): Detail {
 function listFields(fields: readonly FieldChange[], entry: AuditResource): string[] {
   const isEdit = entry.action === 'routing.updated' || (entry.before && entry.after) !== null;
   return fields.flatMap(({ field, before, after, hidden }) => {
+    if (!isEdit && !IDENTIFYING.has(field)) return [];
     const label = fieldWords(field);
     if (hidden === true) return isEdit ? `${label}: changed (secret, not shown)` : [];
     if (isEdit) return describeChange(label, before, after, 'not set');
-    return IDENTIFYING.has(field) ? `${label}: ${show(after ?? before)}` : [];
+    return `${label}: ${show(after ?? before)}`;
   });
 }
 
