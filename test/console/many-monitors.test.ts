@@ -1,4 +1,4 @@
-/** The palette, the editor and a group's page find a monitor among many, and never load them all. */
+/** The pages that name or offer monitors find a monitor among many, and never load them all. */
 // @module-tag soak
 import { expect, test } from 'vitest';
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
@@ -51,5 +51,41 @@ test('the last of many monitors is picked and found', async ({ skip }) => {
     .first()
     .click();
   await page.waitForURL('**/monitors/last');
+
+  await page.goto('/reports');
+  await page.getByLabel('Find a monitor').fill('zebra');
+  await page.getByLabel('Monitor or group').selectOption('Zebra crossing');
+  await page.getByLabel('Find a monitor').fill('');
+  await page.reload();
+  await page
+    .locator('option:checked', { hasText: 'Zebra crossing' })
+    .waitFor({ state: 'attached' });
+
+  await page.goto('/notifications?form=routing');
+  await page.getByLabel('Find a monitor').fill('zebra');
+  await expect.poll(() => page.getByLabel('If the monitor').inputValue()).toBe('last');
+
+  await api.call('PUT', '/v1/clients/acme', { body: { name: 'Acme' } });
+  await page.goto('/clients/acme');
+  await press('Add monitors');
+  await page.getByRole('combobox', { name: 'Monitors' }).fill('zebra');
+  await page.getByRole('option', { name: 'Zebra crossing' }).click();
+  await page.getByRole('dialog').getByRole('checkbox').check();
+  await page.getByRole('dialog').getByRole('button', { name: /^Add/ }).click();
+  await page.getByText('All monitors paused · 1 monitor').waitFor();
+  await page.goto('/clients');
+  await page.getByText('All monitors paused · 1 monitor').waitFor();
+
+  // Status pages omit paused monitors, and a heartbeat probes nothing.
+  const job = { name: 'Zoo feeding', group: 'Zoo', type: 'heartbeat', interval: '1h' };
+  expect((await api.call('PUT', '/v1/monitors/feeding', { body: job })).status).toBe(201);
+  await page.goto('/status-pages/new');
+  await page.getByLabel('Find a monitor').fill('feeding');
+  await page.getByLabel('Add a monitor to Services').selectOption('Zoo feeding');
+  await page.getByLabel('Find a monitor').fill('');
+  await press('Save draft');
+  await page.waitForURL('**/status-pages');
+  await page.goto('/status-pages/system-status');
+  await page.locator('.page-member summary', { hasText: 'Zoo feeding' }).waitFor();
   expect(Math.max(...(await Promise.all(sizes)))).toBeLessThanOrEqual(200);
 });

@@ -1,8 +1,8 @@
 /** Tries unsaved routing rules on a monitor. */
 import { useState } from 'react';
-import { useMonitorList } from '../api/overview.ts';
 import { valueAt, type Fields } from '../model/fields.ts';
 import { Field, Select } from '../parts/field.tsx';
+import { useMonitorSearch } from '../parts/monitor-search.tsx';
 import { Preview } from '../recipients/preview.tsx';
 import { ruleName } from './rule-name.ts';
 
@@ -11,7 +11,6 @@ const ALERTS = [
   ['partial', 'is partly down'],
   ['warning', 'has a warning'],
 ] as const;
-const MAX_OFFERED = 100;
 
 interface Props {
   readonly routing: Fields;
@@ -20,25 +19,19 @@ interface Props {
 }
 
 export function WhoIsNotified({ routing, version }: Props) {
-  const all = useMonitorList('1h').data;
-  const [search, setSearch] = useState('');
+  const search = useMonitorSearch();
   const [chosen, setChosen] = useState('');
   const [alert, setAlert] = useState<string>('down');
   const [when, setWhen] = useState('');
   const at = Number.isNaN(Date.parse(when)) ? {} : { at: new Date(when).toISOString() };
-  const offered = (all ?? [])
-    .filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))
-    .slice(0, MAX_OFFERED)
-    .map(({ monitor, name }) => [monitor, name] as const);
+  const offered = search.offered.map(({ monitor, name }) => [monitor, name] as const);
   const monitor = (offered.find(([id]) => id === chosen) ?? offered[0])?.[0];
   return (
     <section className="who-is-notified" aria-label="Who would be notified?">
       <h3>Who would be notified?</h3>
-      {(all?.length ?? 0) > MAX_OFFERED && (
-        <Field label="Find a monitor" type="search" value={search} onValue={setSearch} />
-      )}
+      {search.field}
       {monitor === undefined ? (
-        all !== null && <p className="muted">No monitor to try the rules on.</p>
+        search.read.data !== null && <p className="muted">No monitor to try the rules on.</p>
       ) : (
         <>
           <Select<string>

@@ -6,33 +6,12 @@ import {
   type IncidentResource,
   type MonitorUptime,
   type SilenceResource,
-  type UptimeOverview,
   type Selector,
 } from '@trustmonitor/protocol';
-import { startOf } from '../model/bars.ts';
-import type { Preset } from '../model/period.ts';
-import { get } from './client.ts';
-import { useAll, useLastSeen, useRead, type Refresh, type Resource } from './resource.ts';
+import { useAll, type Refresh, type Resource } from './resource.ts';
 
 /** Votes do not change the list; the verdicts that follow do. */
 export const LIST_REFRESH: Refresh = { everyMs: 15_000, on: ({ type }) => type !== 'vote.cast' };
-
-/** Every monitor with its state, uptime and last latency over `range`. */
-export function useMonitorList(range: Preset): Resource<readonly MonitorUptime[]> {
-  const read = useRead<UptimeOverview>(
-    `uptime ${range}`,
-    (signal) => get(route('/v1/uptime', { from: startOf(range) }), signal),
-    LIST_REFRESH,
-  );
-  const last = useLastSeen(read);
-  return { ...read, data: last?.data ?? null };
-}
-
-/** Looks up a monitor's name. A pattern, and the id of a deleted monitor, stay as they are. */
-export function useMonitorNames(): (id: string) => string {
-  const names = new Map(useMonitorList('1h').data?.map(({ monitor, name }) => [monitor, name]));
-  return (id) => names.get(id) ?? id;
-}
 
 const MAX_OPEN = 1_000;
 

@@ -1,8 +1,8 @@
 /** A client, with its channel, status page, report and monitors. */
 import { route } from '@trustmonitor/client';
-import type { ClientResource } from '@trustmonitor/protocol';
+import { SHOWN_STATES, type ClientResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { useMonitorList } from '../api/overview.ts';
+import { LIST_REFRESH } from '../api/overview.ts';
 import { useResource } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
 import { GroupList } from '../overview/group-list.tsx';
@@ -59,9 +59,12 @@ interface PresentProps {
 function Present({ client, onRemove }: PresentProps) {
   const mayWrite = useMay('monitors:write');
   const [dialog, setDialog] = useState<'monitors' | 'name' | null>(null);
-  const [period, list, parts] = [usePeriod(RANGE), useMonitorList(RANGE), useParts()];
+  const [period, parts] = [usePeriod(RANGE), useParts()];
+  const counted = route('/v1/uptime', { client: client.id, limit: 1, totals: true });
+  const list = useResource(counted, LIST_REFRESH);
   if (list.data === null) return <LoadState of={list} />;
-  const members = list.data.filter((one) => one.client === client.id);
+  const { total, totals } = list.data;
+  const counts = new Map(SHOWN_STATES.map((state) => [state, totals?.states[state] ?? 0]));
   const opener = (words: string, onClick: () => void) =>
     mayWrite && (
       <button type="button" aria-haspopup="dialog" onClick={onClick}>
@@ -74,7 +77,7 @@ function Present({ client, onRemove }: PresentProps) {
       <PageHead
         over={OVER}
         title={<bdi>{client.name}</bdi>}
-        lead={<Health members={members} isStale={list.error !== null} />}
+        lead={<Health counts={counts} isStale={list.error !== null} />}
         actions={
           <>
             {parts.data !== null && <SetUpButton target={{ client }} parts={parts.data} />}
@@ -86,7 +89,7 @@ function Present({ client, onRemove }: PresentProps) {
       />
       <LoadState of={parts} />
       {parts.data !== null && <ClientCards client={client} parts={parts.data} />}
-      {members.length === 0 ? (
+      {total === 0 ? (
         <Empty>This client has no monitor, so nothing is checked for it.</Empty>
       ) : (
         <>
@@ -97,9 +100,7 @@ function Present({ client, onRemove }: PresentProps) {
         </>
       )}
       {dialog === 'name' && <RenameDialog client={client} onClose={close} />}
-      {dialog === 'monitors' && (
-        <AddMonitorsDialog client={client} all={list.data} onClose={close} />
-      )}
+      {dialog === 'monitors' && <AddMonitorsDialog client={client} onClose={close} />}
     </>
   );
 }

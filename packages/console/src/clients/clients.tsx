@@ -1,9 +1,16 @@
 /** Lists the clients, also those without monitors and those that were removed. */
-import { IMPORT_OWNER, type ClientResource, type MonitorUptime } from '@trustmonitor/protocol';
+import { route } from '@trustmonitor/client';
+import {
+  IMPORT_OWNER,
+  SHOWN_STATES,
+  type ClientResource,
+  type MonitorUptime,
+} from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useClients } from '../parts/use-clients.ts';
-import { useMonitorList } from '../api/overview.ts';
-import { byName } from '../model/monitor-filter-and-sort.ts';
+import { LIST_REFRESH } from '../api/overview.ts';
+import { useResource } from '../api/resource.ts';
+import { byName, countStates } from '../model/monitor-filter-and-sort.ts';
 import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
@@ -14,11 +21,14 @@ import { Health } from './health.tsx';
 import { AddDialog } from './name-dialogs.tsx';
 import { LastReportLink } from './last-report-link.tsx';
 
+/** Most monitors are up, and a client lists its own, so only the others are loaded. */
+const NOT_UP = route('/v1/uptime', { shown: SHOWN_STATES.filter((state) => state !== 'up') });
+
 export function ClientsPage() {
   const [isAdding, setAdding] = useState(false);
   const [clients, removed] = [useClients(), useClients({ removed: true })];
-  const list = useMonitorList('24h');
-  const members = Map.groupBy(list.data ?? [], ({ client }) => client);
+  const list = useResource(NOT_UP, LIST_REFRESH);
+  const notUp = Map.groupBy(list.data?.data ?? [], ({ client }) => client);
   return (
     <>
       <PageHead
@@ -49,7 +59,7 @@ export function ClientsPage() {
               <Row
                 key={one.id}
                 client={one}
-                members={members.get(one.id) ?? []}
+                notUp={notUp.get(one.id) ?? []}
                 isStale={list.error !== null}
               />
             ))}
@@ -64,11 +74,13 @@ export function ClientsPage() {
 
 interface RowProps {
   readonly client: ClientResource;
-  readonly members: readonly MonitorUptime[];
+  readonly notUp: readonly MonitorUptime[];
   readonly isStale: boolean;
 }
 
-function Row({ client: { id, name, owner, channels, statusPages, slas }, ...health }: RowProps) {
+function Row({ client, notUp, isStale }: RowProps) {
+  const { id, name, owner, monitors, channels, statusPages, slas } = client;
+  const counts = countStates(notUp).set('up', Math.max(0, monitors.length - notUp.length));
   const parts = (
     [
       [channels, 'channel'],
@@ -83,7 +95,7 @@ function Row({ client: { id, name, owner, channels, statusPages, slas }, ...heal
           <bdi>{name}</bdi>
         </Link>{' '}
         {owner !== null && owner !== IMPORT_OWNER && <span className="tag">from {owner}</span>}
-        <Health {...health} />
+        <Health counts={counts} isStale={isStale} />
       </div>
       <span className="muted">{parts.join(', ') || 'Not set up'}</span>
     </li>

@@ -3,6 +3,7 @@ import { route } from '@trustmonitor/client';
 import { warnOfCountedTime } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 import { useRead } from '../api/resource.ts';
 import { LoadState, Choice } from '../parts/basics.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
@@ -18,16 +19,16 @@ const LENGTHS = [
 
 interface Props {
   readonly id: string;
-  readonly nameOf: (monitor: string) => string;
   readonly onClose: () => void;
 }
 
-export function ExtendMaintenance({ id, nameOf, onClose }: Props) {
+export function ExtendMaintenance({ id, onClose }: Props) {
   const [by, setBy] = useState<string>('30m');
   const extend = (dryRun: boolean) =>
     write('POST', route('/v1/maintenance/{id}/extend', { id, dryRun }), { by });
   const preview = useRead(`extension ${id} ${by}`, () => extend(true), { isCached: false });
   const { endsAt, countsAsDowntime } = preview.data ?? {};
+  const nameOf = useNamesOf(countsAsDowntime ?? []);
   return (
     <ActionForm className="note-form" work={() => extend(false).then(onClose)}>
       <Choice label="Time to add" value={by} options={LENGTHS} onValue={setBy} />

@@ -14,7 +14,7 @@ import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { History } from '../changes/history.tsx';
-import { useMonitorNames } from '../api/overview.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 import { ExtendMaintenance } from './extend.tsx';
 import { QuietButton } from './quiet-button.tsx';
 import { SilenceSpan } from './silence-span.tsx';
@@ -25,7 +25,6 @@ const EditMaintenance = lazyPart(
 );
 
 export function MaintenancePage() {
-  const nameOf = useMonitorNames();
   return (
     <>
       <PageHead
@@ -33,8 +32,8 @@ export function MaintenancePage() {
         lead="Maintenance is published on status pages and can be excluded from uptime. A silence only stops notifications."
       />
       <div className="columns">
-        <Windows nameOf={nameOf} />
-        <Silences nameOf={nameOf} />
+        <Windows />
+        <Silences />
       </div>
     </>
   );
@@ -49,10 +48,13 @@ const byStart = (a: MaintenanceResource, b: MaintenanceResource): number =>
   STATES.indexOf(a.state) - STATES.indexOf(b.state) ||
   (a.nextAt ?? '').localeCompare(b.nextAt ?? '');
 
-function Windows({ nameOf }: Named) {
+function Windows() {
   const mayWrite = useMay('maintenance:write');
   const windows = useAll('/v1/maintenance', 500, { everyMs: 15_000 });
   const { data, reload } = windows;
+  const nameOf = useNamesOf(
+    (data ?? []).flatMap((one) => [one.selector.monitors ?? [], one.countsAsDowntime ?? []].flat()),
+  );
   const edited = useQuery().get('edit');
   const close = (): void => {
     setQuery({ edit: null });
@@ -104,7 +106,7 @@ export function WindowRow({
         {isChangeable && owner !== null && (
           <p className="muted">It was applied by “{owner}”: the next apply undoes an edit here.</p>
         )}
-        {mayWrite && isExtending && <ExtendMaintenance id={id} nameOf={nameOf} onClose={close} />}
+        {mayWrite && isExtending && <ExtendMaintenance id={id} onClose={close} />}
       </div>
       <div className="actions">
         {isChangeable && (
@@ -201,9 +203,10 @@ function When({ state, nextAt, occurrences, schedule, endsAt: runsUntil }: Maint
   );
 }
 
-function Silences({ nameOf }: Named) {
+function Silences() {
   const silences = useAll('/v1/silences', 200, { everyMs: 15_000 });
   const { data, reload } = silences;
+  const nameOf = useNamesOf((data ?? []).flatMap(({ match }) => match.monitors ?? []));
   return (
     <div>
       <Section title="Silences" aside={<QuietButton kind="silence" subject={null} />}>

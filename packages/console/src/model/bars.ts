@@ -10,9 +10,8 @@ import type {
   Verdict,
   Vote,
 } from '@trustmonitor/protocol';
-import { fixPeriod, isPreset, type Period, type Preset } from './period.ts';
+import { isPreset, type Period, type Preset } from './period.ts';
 import { duration, plural } from './words.ts';
-import { serverNow } from './server-time.ts';
 
 interface Range {
   readonly step: History['step'];
@@ -82,10 +81,6 @@ export function fittedGrid(range: Period, bornMs: number, nowMs: number): Grid {
   const cells = Math.max(1, Math.min(most, Math.ceil((toMs - bornMs) / stepMs)));
   return { step, stepMs, cells, fromMs: toMs - cells * stepMs, toMs };
 }
-
-/** The start of a range that ends now, as RFC 3339. */
-export const startOf = (range: Period): string =>
-  new Date(fixPeriod(range, serverNow()).fromMs).toISOString();
 
 export interface Cell {
   readonly atMs: number;

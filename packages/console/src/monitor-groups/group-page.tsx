@@ -18,6 +18,7 @@ import { Health } from '../clients/health.tsx';
 import { SetUpButton } from '../clients/set-up-button.tsx';
 import { SilenceRow, WindowRow } from '../maintenance/maintenance.tsx';
 import { QuietButton } from '../maintenance/quiet-button.tsx';
+import { countStates } from '../model/monitor-filter-and-sort.ts';
 import { Link } from '../navigation.tsx';
 import { GroupList } from '../overview/group-list.tsx';
 import { ActionButton } from '../parts/act.tsx';
@@ -85,7 +86,7 @@ function Group({ group, onRemove }: GroupProps) {
         title={<bdi>{group}</bdi>}
         lead={
           <>
-            <Health members={members} isStale={list.error !== null} />
+            <Health counts={countStates(members)} isStale={list.error !== null} />
             {owners.map(({ id }) => (
               <p key={id}>
                 Client: <ClientLink id={id} />

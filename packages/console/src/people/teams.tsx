@@ -12,16 +12,16 @@ import { Checkbox, Field } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { useMay } from '../session.tsx';
-import { useMonitorNames } from '../api/overview.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 import { SelectorPicker } from '../parts/selector-picker.tsx';
 import { useChannelNames } from '../recipients/recipients.ts';
 
 export function Teams({ teams }: { readonly teams: Resource<{ data: TeamResource[] }> }) {
   const isAdmin = useMay('admin');
-  const nameOf = useMonitorNames();
   const channelName = useChannelNames();
   const [edited, setEdited] = useState<TeamResource | 'new' | null>(null);
   const all = teams.data?.data ?? [];
+  const nameOf = useNamesOf(all.flatMap(({ selector }) => selector.monitors ?? []));
   const close = (): void => {
     setEdited(null);
     teams.reload();

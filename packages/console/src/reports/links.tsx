@@ -7,7 +7,7 @@ import { ActionButton } from '../parts/act.tsx';
 import { Copyable, ErrorMessage, Section } from '../parts/basics.tsx';
 import { useMay } from '../session.tsx';
 import { periodInWords } from './months.ts';
-import { useMonitorNames } from '../api/overview.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 
 export function SharedLinks({
   links,
@@ -15,7 +15,9 @@ export function SharedLinks({
   readonly links: Resource<{ readonly data: readonly ReportLinkResource[] }>;
 }) {
   const mayWrite = useMay('incidents:write');
-  const nameOf = useMonitorNames();
+  const nameOf = useNamesOf(
+    (links.data?.data ?? []).flatMap(({ group, monitors }) => (group === null ? monitors : [])),
+  );
   if (links.data === null || links.data.data.length === 0)
     return <ErrorMessage error={links.error} retry={links.reload} />;
   return (

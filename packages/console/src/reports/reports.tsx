@@ -1,10 +1,9 @@
 /** Uptime reports of any monitor, group or client and any month: preview, PDF, email, link and SLA. */
 import { route } from '@trustmonitor/client';
-import type { ClientResource, MonitorResource, MonitorUptime } from '@trustmonitor/protocol';
+import type { ClientResource, MonitorResource } from '@trustmonitor/protocol';
 import { useRef } from 'react';
 import { get, getAll } from '../api/client.ts';
 import { useClients } from '../parts/use-clients.ts';
-import { useMonitorList } from '../api/overview.ts';
 import { useResource, useRead } from '../api/resource.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { Empty, LoadState, PageHead } from '../parts/basics.tsx';
@@ -30,11 +29,11 @@ const YEAR_MONTHS = 12;
 const DEFAULT_SENDER = '-';
 
 export function ReportsPage() {
-  const monitors = useMonitorList('1h');
+  const monitors = useResource(route('/v1/uptime', { limit: 1 }));
   const [present, removed] = [useClients(), useClients({ removed: true })];
   const pending = [monitors, present, removed].find(({ data }) => data === null);
   const clients = [...(present.data ?? []), ...(removed.data ?? [])];
-  const [[monitor], [client]] = [monitors.data ?? [], clients];
+  const [[monitor], [client]] = [monitors.data?.data ?? [], clients];
   const first = monitor ? { monitor: monitor.monitor } : client && { client: client.id };
   return (
     <>
@@ -48,15 +47,12 @@ export function ReportsPage() {
           <FingerprintSection />
         </>
       )}
-      {!pending && first && (
-        <Reports monitors={monitors.data ?? []} clients={clients} first={first} />
-      )}
+      {!pending && first && <Reports clients={clients} first={first} />}
     </>
   );
 }
 
 interface Props {
-  readonly monitors: readonly MonitorUptime[];
   /** With the removed ones. */
   readonly clients: readonly ClientResource[];
   /** What is reported if the address names nothing. */
@@ -71,50 +67,62 @@ function useMonthly(subject: Reported, canHaveSla: boolean) {
   return { ...monthly, data: monthly.data?.key === key ? monthly.data : null };
 }
 
-type Member = Pick<MonitorResource, 'id' | 'group' | 'client'>;
+type Member = Pick<MonitorResource, 'id' | 'name' | 'group' | 'client'>;
 
 function covers(which: Reported, { id, group, client }: Member): boolean {
   if ('client' in which) return client === which.client;
   return 'group' in which ? group === which.group : id === which.monitor;
 }
 
-/** Only these are read whole, which takes seconds for thousands. A deleted monitor is not listed, and may be as old as any. */
-function useChosen(monitors: Props['monitors'], which: Reported) {
-  const isListed = monitors.some((one) => covers(which, { ...one, id: one.monitor }));
+async function readMembers(
+  which: Reported,
+  signal: AbortSignal,
+): Promise<readonly MonitorResource[]> {
+  if (!('monitor' in which)) return getAll(route('/v1/monitors', which), MAX_MONITORS, signal);
+  const id = which.monitor;
+  const selector = JSON.stringify({ monitors: [id] });
+  const { data } = await get(route('/v1/uptime', { selector }), signal);
+  const isListed = data.some(({ monitor }) => monitor === id);
+  return isListed ? [await get(route('/v1/monitors/{id}', { id }), signal)] : [];
+}
+
+/** A deleted monitor is not listed, and may be as old as any, so the oldest stands for it. */
+function useChosen(which: Reported) {
   return useRead(JSON.stringify(['chosen', which]), async (signal) => {
-    if (!isListed) return getAll('/v1/monitors', MAX_MONITORS, signal);
-    return 'monitor' in which
-      ? [await get(route('/v1/monitors/{id}', { id: which.monitor }), signal)]
-      : getAll(route('/v1/monitors', which), MAX_MONITORS, signal);
+    const members = await readMembers(which, signal);
+    if (members.length > 0) return members;
+    return (await get(route('/v1/monitors', { sort: 'createdAt', limit: 1 }), signal)).data;
   });
 }
 
-function readReported(query: URLSearchParams, { monitors, clients, first }: Props): Reported {
+function readAsked(query: URLSearchParams, first: Reported): Reported {
   const [client, group, monitor] = [query.get('client'), query.get('group'), query.get('monitor')];
   if (client !== null) return { client };
-  if (group === null) return monitor === null ? first : { monitor };
-  // A group that holds exactly a client's monitors has that client's report and SLA.
-  const members = monitors.filter((one) => one.group === group);
-  const owner = clients.find(({ id }) => members[0]?.client === id);
-  const isWhole = owner?.monitors.length === members.length;
-  return isWhole && members.every((one) => one.client === owner.id)
-    ? { client: owner.id }
-    : { group };
+  if (group !== null) return { group };
+  return monitor === null ? first : { monitor };
 }
 
-function findName(which: Reported, { monitors, clients }: Props): string {
+/** A group that holds exactly a client's monitors has that client's report and SLA. */
+function findReported(asked: Reported, members: readonly Member[], { clients }: Props): Reported {
+  const owner = clients.find(({ id }) => members[0]?.client === id);
+  const isWhole = 'group' in asked && owner?.monitors.length === members.length;
+  return isWhole && members.every((one) => one.client === owner.id) ? { client: owner.id } : asked;
+}
+
+function findName(which: Reported, members: readonly Member[], { clients }: Props): string {
   if ('group' in which) return which.group;
   return 'client' in which
     ? (clients.find(({ id }) => id === which.client)?.name ?? which.client)
-    : (monitors.find(({ monitor }) => monitor === which.monitor)?.name ?? which.monitor);
+    : (members[0]?.name ?? which.monitor);
 }
 
 /** The choice is in the address, so it can be bookmarked. What it leaves open is as in the SLA. */
 function useChoice(props: Props) {
   const query = useQuery();
-  const which = readReported(query, props);
-  const chosen = useChosen(props.monitors, which);
-  const members = (chosen.data ?? []).filter((one) => covers(which, one));
+  const asked = readAsked(query, props.first);
+  const chosen = useChosen(asked);
+  const members = (chosen.data ?? []).filter((one) => covers(asked, one));
+  const which = findReported(asked, members, props);
   const client = props.clients.find(({ id }) => 'client' in which && id === which.client);
   const monthly = useMonthly(which, members.length > 0 || client?.removedAt === null);
   const spec = monthly.data?.sla?.spec;
@@ -170,12 +178,12 @@ function Reports(props: Props) {
     chosen.data !== null,
   );
   const { data } = reports;
-  const name = findName(subject, props);
+  const name = findName(subject, members, props);
   const senders = data?.senders ?? [];
   return (
     <>
       <div className="section form-row report-choice">
-        <SubjectSelect monitors={props.monitors} clients={props.clients} subject={subject} />
+        <SubjectSelect clients={props.clients} subject={subject} name={name} />
         <Select
           label="Month"
           value={month}

@@ -1,14 +1,16 @@
 /** Chooses the client, group or monitor that a report is about. */
-import type { ClientResource, MonitorUptime } from '@trustmonitor/protocol';
+import type { ClientResource } from '@trustmonitor/protocol';
 import { setQuery } from '../navigation.tsx';
 import { Select } from '../parts/field.tsx';
+import { useMonitorSearch } from '../parts/monitor-search.tsx';
 import type { Subject } from './requests.ts';
 
 interface Props {
-  readonly monitors: readonly MonitorUptime[];
   /** With the removed ones. */
   readonly clients: readonly ClientResource[];
   readonly subject: Subject;
+  /** Of the subject, which a large network may not offer. */
+  readonly name: string;
 }
 
 function readSubject(subject: Subject): [kind: string, name: string] {
@@ -28,8 +30,9 @@ function choose(option: string): void {
   });
 }
 
-export function SubjectSelect({ monitors, clients, subject }: Props) {
-  const groups = [...new Set(monitors.flatMap(({ group }) => group || []))].sort();
+export function SubjectSelect({ clients, subject, name: chosen }: Props) {
+  const { offered: monitors, groups: known, field } = useMonitorSearch();
+  const groups = known.toSorted();
   const namesakes = Map.groupBy(monitors, ({ name }) => name);
   const options = new Map<string, string>([
     ...clients.map(
@@ -42,9 +45,13 @@ export function SubjectSelect({ monitors, clients, subject }: Props) {
         [`monitor:${id}`, namesakes.get(name)?.length === 1 ? name : `${name} (${id})`] as const,
     ),
   ]);
-  const [kind, name] = readSubject(subject);
-  const value = `${kind}:${name}`;
-  if (!options.has(value)) options.set(value, name);
+  const value = readSubject(subject).join(':');
+  if (!options.has(value)) options.set(value, chosen);
   const label = clients.length === 0 ? 'Monitor or group' : 'Monitor, group or client';
-  return <Select label={label} value={value} options={[...options]} onValue={choose} />;
+  return (
+    <>
+      {field}
+      <Select label={label} value={value} options={[...options]} onValue={choose} />
+    </>
+  );
 }

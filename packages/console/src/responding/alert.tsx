@@ -13,7 +13,7 @@ import { useMay } from '../session.tsx';
 import { Notified } from '../parts/notified.tsx';
 import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
 import { EscalateButton } from '../parts/escalate.tsx';
-import { useMonitorNames } from '../api/overview.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 import { InboundActions, listInboundFacts } from './inbound.tsx';
 import { ALERTS_REFRESH } from '../api/alerts.ts';
 import { AcknowledgeButton, findPage, WhatIsNext, WhoKnows, type AlertProps } from './parts.tsx';
@@ -94,7 +94,7 @@ function Details({ alert, warning }: Props) {
     regions = [],
     resolution,
   } = warning ?? {};
-  const nameOf = useMonitorNames();
+  const nameOf = useNamesOf(monitors);
   const links = monitors.map((id, i) => (
     <span key={id}>
       {i > 0 && ', '}

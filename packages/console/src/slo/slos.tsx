@@ -25,7 +25,7 @@ import { Budget, SloList } from './budget.tsx';
 import { ChangeSlo, NewSlo } from './form.tsx';
 import { History } from '../changes/history.tsx';
 import { MonitorLink } from '../parts/monitor-link.tsx';
-import { useMonitorNames } from '../api/overview.ts';
+import { useNamesOf } from '../api/monitor-lookup.ts';
 import { shortReason } from '../model/reason.ts';
 import { useOpenAlerts } from '../api/alerts.ts';
 import { AlertLine } from '../responding/line.tsx';
@@ -156,7 +156,7 @@ function BudgetChart({ slo: { id, name }, sli }: BudgetChartProps) {
 }
 
 function Spending({ spending }: Pick<SloDetail, 'spending'>) {
-  const nameOf = useMonitorNames();
+  const nameOf = useNamesOf(spending.incidents.map(({ monitor }) => monitor));
   return (
     <Section title="Incidents that used the budget">
       {spending.incidents.length === 0 && spending.besideMs === 0 ? (

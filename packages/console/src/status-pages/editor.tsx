@@ -1,15 +1,13 @@
 /** Edits a status page in place, as visitors see it. */
 import { route } from '@trustmonitor/client';
-import { mayShow, type StatusPage } from '@trustmonitor/protocol';
+import { type StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { getVersioned, putVersioned, write } from '../api/client.ts';
-import { useMonitorList } from '../api/overview.ts';
 import { useAll, useRead } from '../api/resource.ts';
 import { ChangeList } from '../changes/history.tsx';
 import {
   chooseId,
   restoreQuestion,
-  shownGroups,
   withChanges,
   withGroup,
   type PageChanges,
@@ -116,10 +114,7 @@ function Editor({ initial: given }: { readonly initial: Read }) {
   const [initial] = useState(given);
   const form = useUnsavedPage(initial);
   const { page } = form.values;
-  const { data } = useMonitorList('24h');
   const publication = usePublication(initial.etag === null ? null : page.id, page);
-  // Status pages omit paused monitors.
-  const monitors = (data ?? []).filter((one) => one.state !== 'paused' && mayShow(page, one));
   const others = useAll('/v1/status-pages', 500).data ?? [];
   const id = initial.etag === null ? chooseId(page, others) : page.id;
   const act = useAction();
@@ -153,12 +148,7 @@ function Editor({ initial: given }: { readonly initial: Read }) {
           value={page.description ?? ''}
           onChange={({ target }) => change({ description: target.value })}
         />
-        <PageGroups
-          page={page}
-          shown={shownGroups(page.groups, monitors, page.names)}
-          monitors={monitors}
-          onChange={change}
-        />
+        <PageGroups page={page} onChange={change} />
       </div>
       <PageOptions
         page={page}

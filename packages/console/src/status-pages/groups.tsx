@@ -1,9 +1,10 @@
 /** Renames and reorders a status page's groups, and moves monitors within and between them. */
-import { shownState, type StatusPage } from '@trustmonitor/protocol';
+import { mayShow, selectsMonitors, shownState, type StatusPage } from '@trustmonitor/protocol';
 import { useState, type DragEvent } from 'react';
 import {
   moveGroup,
   moveTo,
+  shownGroups,
   withAllOf,
   withGroup,
   withoutRule,
@@ -12,7 +13,10 @@ import {
   type ShownGroup,
 } from './page-draft.ts';
 import { AddComponent, ComponentRows } from './components.tsx';
+import { joinMonitors, useMatching } from '../api/monitor-lookup.ts';
 import { isSelectableGroup } from '../model/selector.ts';
+import { ErrorMessage } from '../parts/basics.tsx';
+import { useMonitorSearch } from '../parts/monitor-search.tsx';
 import { Checkbox } from '../parts/field.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Folded } from '../parts/fold.tsx';
@@ -21,21 +25,37 @@ import { RowDetails } from './row-details.tsx';
 interface GroupsProps {
   readonly page: StatusPage;
   readonly shown: readonly ShownGroup[];
+  /** Those on the page, and those that are offered. */
   readonly monitors: readonly Member[];
+  /** False while `shown` may lack a monitor. */
+  readonly isComplete: boolean;
   readonly onChange: (changes: PageChanges) => void;
 }
 
 const DRAGGED = 'application/x-trustmonitor-monitor';
 
-export function PageGroups(props: GroupsProps) {
-  const {
-    page: { groups },
-    shown,
-    onChange,
-  } = props;
+export function PageGroups({ page, onChange }: Pick<GroupsProps, 'page' | 'onChange'>) {
+  const { groups } = page;
+  const { offered, isPartial, read, field } = useMonitorSearch();
+  const selectors = groups.map(({ select }) => select).filter(selectsMonitors);
+  const matching = useMatching(isPartial ? selectors : []);
+  // Status pages omit paused monitors.
+  const monitors = joinMonitors(matching.monitors, offered).filter(
+    (one) => one.state !== 'paused' && mayShow(page, one),
+  );
+  const shown = shownGroups(groups, monitors, page.names);
+  const isComplete = read.data !== null && matching.isComplete;
+  const props = { page, shown, monitors, isComplete, onChange };
   const add = (): void => onChange({ groups: withGroup(groups, `Group ${groups.length + 1}`) });
   return (
     <>
+      <ErrorMessage error={read.error ?? matching.error} />
+      {field}
+      {matching.isCut && (
+        <p className="public-note">
+          The editor lists only the first monitors of a large group. Visitors see them all.
+        </p>
+      )}
       {shown.map((group, at) => (
         <Group key={at} {...props} group={group} at={at} />
       ))}
@@ -255,7 +275,7 @@ function MoveMenu({ label, shown, at: from, onMove }: MoveMenuProps) {
   );
 }
 
-function GroupHead({ page: { groups }, onChange, group, at }: GroupProps) {
+function GroupHead({ page: { groups }, onChange, group, at, isComplete }: GroupProps) {
   const { name, isListed } = group;
   const rename = (to: string): void =>
     onChange({ groups: groups.map((one, i) => (i === at ? { ...one, name: to } : one)) });
@@ -272,7 +292,12 @@ function GroupHead({ page: { groups }, onChange, group, at }: GroupProps) {
         onChange={({ target }) => rename(target.value)}
       />
       {!isListed && (
-        <button type="button" title="Monitors are here by a rule" onClick={list}>
+        <button
+          type="button"
+          title="Monitors are here by a rule"
+          disabled={!isComplete}
+          onClick={list}
+        >
           Edit list
         </button>
       )}
