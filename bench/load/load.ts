@@ -17,6 +17,7 @@ import { startWorld } from '../../test/faults/support/world.ts';
 import { FLAP_MS, FLEETS, healthOf, makeBody, makeIssuer, SLOW_MS } from '../fleets.mjs';
 import { NO_REFERENCE, measureReference } from '../reference/prometheus.mjs';
 import { measureOverview } from './overview.ts';
+import { measurePages } from './pages.ts';
 import { Past } from './past.ts';
 import { bytesRead, cpuSeconds, peakMb } from './usage.ts';
 
@@ -27,6 +28,7 @@ const MINUTES = Number(process.env['TM_LOAD_MINUTES']);
 const COORDINATORS = Number(process.env['TM_LOAD_COORDINATORS']);
 const ANSWERED = process.env['TM_LOAD_ANSWERED'] === '1';
 const AGED = process.env['TM_LOAD_AGED'] === '1';
+const PAGES = process.env['TM_LOAD_PAGES'] === '1';
 const REFERENCE = process.env['TM_LOAD_REFERENCE'] === '1';
 const NODE_OPTIONS = process.env['TM_LOAD_NODE_OPTIONS'] ?? '';
 const REGIONS = ['ap-south', 'eu-west', 'sa-east', 'us-east', 'za-south'];
@@ -68,7 +70,7 @@ const withHealth = (health: ReturnType<typeof healthOf>): string[] =>
 const untroubled = new Set(withHealth('healthy').slice(OUTAGES));
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
 
-test('load', async () => {
+test('load', async ({ skip }) => {
   const past = AGED ? new Past(sql, REGIONS, INTERVAL_MS) : null;
   await past?.addLatencies(ids);
   const usedAtStart = await usage();
@@ -125,7 +127,8 @@ test('load', async () => {
     (await packed) ??
       `database, before packing: ${Math.round((used.stored - usedBefore.stored) / rounds)} bytes a round`,
   );
-  for (const line of await measureOverview(network.api)) print(line);
+  for await (const line of measureOverview(network.api, ids)) print(line);
+  if (PAGES) for await (const line of measurePages(network.api, ids, skip)) print(line);
   expect(unrolled, 'notes of minutes whose rollup is overdue').toBe(0);
   // One that is unknown is asked again at its next tick.
   await expectInvariants(world, 'load', before, 2 * INTERVAL_MS + 60_000);

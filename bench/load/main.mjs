@@ -6,6 +6,7 @@
 //
 // With `--answered` the healthy targets are probed once only; see answering-agent.mjs.
 // With `--aged` the coordinator also does the work of a network that has run for hours; see past.ts.
+// With `--pages` a browser then opens each page of the console; see pages.ts.
 // With `--coordinators 2` several share the monitors, and the CPU time of each is printed.
 // Prometheus with blackbox_exporter then probes as many targets, unless `--no-reference` is given.
 //
@@ -27,6 +28,7 @@ const { values: options } = parseArgs({
     'node-options': { type: 'string', default: '' },
     'no-reference': { type: 'boolean', default: false },
     aged: { type: 'boolean', default: false },
+    pages: { type: 'boolean', default: false },
     answered: { type: 'boolean', default: false },
   },
 });
@@ -52,6 +54,7 @@ const child = spawn(process.execPath, [join(root, 'node_modules/vitest/vitest.mj
     TM_LOAD_MINUTES: options.minutes,
     TM_LOAD_NODE_OPTIONS: options['node-options'],
     TM_LOAD_REFERENCE: options['no-reference'] ? '' : '1',
+    TM_LOAD_PAGES: options.pages ? '1' : '',
     TM_LOAD_AGED: options.aged ? '1' : '',
     TM_LOAD_ANSWERED: options.answered ? '1' : '',
   },
