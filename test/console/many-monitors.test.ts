@@ -77,7 +77,7 @@ test('the last of many monitors is picked and found', async ({ skip }) => {
   await page.getByText('All monitors paused · 1 monitor').waitFor();
 
   // Status pages omit paused monitors, and a heartbeat probes nothing.
-  const job = { name: 'Zoo feeding', group: 'Zoo', type: 'heartbeat', interval: '1h' };
+  const job = { name: 'Zoo feeding', group: 'Zoo', type: 'heartbeat', heartbeat: { period: '1h' } };
   expect((await api.call('PUT', '/v1/monitors/feeding', { body: job })).status).toBe(201);
   await page.goto('/status-pages/new');
   await page.getByLabel('Find a monitor').fill('feeding');
