@@ -9,6 +9,7 @@ import { pagesOf } from '../../test/support/console-pages.ts';
 
 /** A page has loaded when it has had no open request for this long. */
 const QUIET_MS = 300;
+const PATIENCE_MS = 15_000;
 const IN_GROUP = 100;
 /** Those that `pagesOf` leaves out. */
 const MORE_PAGES = [
@@ -57,9 +58,14 @@ async function fillPages(api: ApiClient, ids: readonly string[]): Promise<void> 
 async function timeVisit(page: Page, path: string) {
   const began = performance.now();
   const open = new Map<Request, number>();
+  const seen = new Set<string>();
   let [ended, slowest] = [began, { path: '', ms: 0 }];
   const begin = (request: Request): void => {
-    if (request.resourceType() !== 'eventsource') open.set(request, performance.now());
+    // A page that refreshes itself repeats its requests, with a later period.
+    const asked = request.url().replace(/\b(?:from|to)=[^&]*/g, '');
+    if (request.resourceType() !== 'eventsource' && !seen.has(asked))
+      open.set(request, performance.now());
+    seen.add(asked);
   };
   const end = (request: Request): void => {
     const sent = open.get(request);
@@ -73,11 +79,12 @@ async function timeVisit(page: Page, path: string) {
   await visit(page, path);
   ended = performance.now();
   const isLoading = (): boolean => open.size > 0 || performance.now() < ended + QUIET_MS;
-  while (isLoading()) {
+  while (isLoading() && performance.now() < began + PATIENCE_MS) {
     await pause(20);
     // A page that is still drawing may have more to ask for.
     await page.evaluate('null');
   }
+  for (const request of open.keys()) end(request);
   page.off('request', begin).off('requestfinished', end).off('requestfailed', end);
   return { ms: ended - began, slowest };
 }

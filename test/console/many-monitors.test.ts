@@ -78,7 +78,7 @@ test('the last of many monitors is picked and found', async ({ skip }) => {
 
   // Status pages omit paused monitors, and a heartbeat probes nothing.
   const job = { name: 'Zoo feeding', group: 'Zoo', type: 'heartbeat', heartbeat: { period: '1h' } };
-  expect((await api.call('PUT', '/v1/monitors/feeding', { body: job })).status).toBe(201);
+  expect((await api.call('PUT', '/v1/monitors/feeding', { body: job })).status).toBe(200);
   await page.goto('/status-pages/new');
   await page.getByLabel('Find a monitor').fill('feeding');
   await page.getByLabel('Add a monitor to Services').selectOption('Zoo feeding');
