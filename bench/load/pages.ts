@@ -10,6 +10,8 @@ import { pagesOf } from '../../test/support/console-pages.ts';
 /** A page has loaded when it has had no open request for this long. */
 const QUIET_MS = 300;
 const PATIENCE_MS = 15_000;
+/** The stream of events, and the shared worker that reads it, whose end the page never sees. */
+const ENDLESS = /\/v1\/events|\/event-worker\.js/;
 const IN_GROUP = 100;
 /** Those that `pagesOf` leaves out. */
 const MORE_PAGES = [
@@ -63,8 +65,7 @@ async function timeVisit(page: Page, path: string) {
   const begin = (request: Request): void => {
     // A page that refreshes itself repeats its requests, with a later period.
     const asked = request.url().replace(/\b(?:from|to)=[^&]*/g, '');
-    if (request.resourceType() !== 'eventsource' && !seen.has(asked))
-      open.set(request, performance.now());
+    if (!ENDLESS.test(asked) && !seen.has(asked)) open.set(request, performance.now());
     seen.add(asked);
   };
   const end = (request: Request): void => {
