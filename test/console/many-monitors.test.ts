@@ -73,8 +73,6 @@ test('the last of many monitors is picked and found', async ({ skip }) => {
   await page.getByRole('dialog').getByRole('checkbox').check();
   await page.getByRole('dialog').getByRole('button', { name: /^Add/ }).click();
   await page.getByText('All monitors paused · 1 monitor').waitFor();
-  await page.goto('/clients');
-  await page.getByText('All monitors paused · 1 monitor').waitFor();
 
   // Status pages omit paused monitors, and a heartbeat probes nothing.
   const job = { name: 'Zoo feeding', group: 'Zoo', type: 'heartbeat', heartbeat: { period: '1h' } };
@@ -88,4 +86,8 @@ test('the last of many monitors is picked and found', async ({ skip }) => {
   await page.goto('/status-pages/system-status');
   await page.locator('.page-member summary', { hasText: 'Zoo feeding' }).waitFor();
   expect(Math.max(...(await Promise.all(sizes)))).toBeLessThanOrEqual(200);
+
+  // This page loads all that are not up, which here are all.
+  await page.goto('/clients');
+  await page.getByText('All monitors paused · 1 monitor').waitFor();
 });

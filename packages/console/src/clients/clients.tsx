@@ -27,7 +27,7 @@ const NOT_UP = route('/v1/uptime', { shown: SHOWN_STATES.filter((state) => state
 export function ClientsPage() {
   const [isAdding, setAdding] = useState(false);
   const [clients, removed] = [useClients(), useClients({ removed: true })];
-  const list = useResource(NOT_UP, LIST_REFRESH);
+  const list = useResource((clients.data?.length ?? 0) > 0 ? NOT_UP : null, LIST_REFRESH);
   const notUp = Map.groupBy(list.data?.data ?? [], ({ client }) => client);
   return (
     <>

@@ -23,6 +23,7 @@ export function useMonitorSearch() {
       <Field
         label="Find a monitor"
         type="search"
+        placeholder="Name, group or label"
         value={text}
         onValue={setText}
         // Enter would save the form around it.
