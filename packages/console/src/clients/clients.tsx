@@ -59,7 +59,7 @@ export function ClientsPage() {
               <Row
                 key={one.id}
                 client={one}
-                notUp={notUp.get(one.id) ?? []}
+                notUp={list.data === null ? null : (notUp.get(one.id) ?? [])}
                 isStale={list.error !== null}
               />
             ))}
@@ -74,13 +74,15 @@ export function ClientsPage() {
 
 interface RowProps {
   readonly client: ClientResource;
-  readonly notUp: readonly MonitorUptime[];
+  /** Null until they are loaded. No monitor counts as up before that. */
+  readonly notUp: readonly MonitorUptime[] | null;
   readonly isStale: boolean;
 }
 
 function Row({ client, notUp, isStale }: RowProps) {
   const { id, name, owner, monitors, channels, statusPages, slas } = client;
-  const counts = countStates(notUp).set('up', Math.max(0, monitors.length - notUp.length));
+  const others = notUp ?? [];
+  const counts = countStates(others).set('up', Math.max(0, monitors.length - others.length));
   const parts = (
     [
       [channels, 'channel'],
@@ -95,7 +97,7 @@ function Row({ client, notUp, isStale }: RowProps) {
           <bdi>{name}</bdi>
         </Link>{' '}
         {owner !== null && owner !== IMPORT_OWNER && <span className="tag">from {owner}</span>}
-        <Health counts={counts} isStale={isStale} />
+        {(notUp !== null || isStale) && <Health counts={counts} isStale={isStale} />}
       </div>
       <span className="muted">{parts.join(', ') || 'Not set up'}</span>
     </li>
