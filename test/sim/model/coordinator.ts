@@ -226,9 +226,11 @@ export class Coordinator extends Party {
 
   /** Receives a batch from the bus, ignoring those of other shards. */
   offer(sealed: SealedBatch, agent: string): void {
-    if (!this.#memory.holding.has(sealed.shard)) return;
-    const message = { length: sealed.results.length * RESULT_BYTES };
-    if (!this.#backlog.add({ sealed, agent, message, arrivedAtMs: this.#clock() })) return;
+    const { shard, results, digest } = sealed;
+    if (!this.#memory.holding.has(shard)) return;
+    // The backlog recognises a resent batch by its bytes.
+    const message = Buffer.alloc(results.length * RESULT_BYTES, `${digest} `);
+    if (!this.#backlog.add({ sealed, agent, shard, message, arrivedAtMs: this.#clock() })) return;
     this.#wakeIn(0);
   }
 
@@ -246,7 +248,9 @@ export class Coordinator extends Party {
 
   #turn(): void {
     if (this.#underWay === null) this.#nextTurn();
-    if (this.#underWay === null) this.#wakeIn(this.#waitMs());
+    if (this.#underWay !== null) return;
+    this.#backlog.noteAnswered();
+    this.#wakeIn(this.#waitMs());
   }
 
   #nextTurn(): void {
