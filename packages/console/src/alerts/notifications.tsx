@@ -2,7 +2,7 @@
 import { displayName, type Channel } from '@trustmonitor/protocol';
 import { useCallback, useState, type ReactNode } from 'react';
 import { Unchecked, write } from '../api/client.ts';
-import { useAll, useRead } from '../api/resource.ts';
+import { reloadAll, useAll, useRead } from '../api/resource.ts';
 import { ChannelForm } from '../channels/channel-form.tsx';
 import { canSubscribe, subscribeThisBrowser } from '../channels/push-subscription.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
@@ -33,7 +33,7 @@ export function NotificationsPage() {
     // Not everybody may edit the routing. The channel's line then says that no rule names it.
     await routeNewChannel(data ?? []).catch(() => undefined);
     closeForm();
-    reload();
+    reloadAll();
   };
   const actions = mayWrite && (
     <>
@@ -94,10 +94,8 @@ function Channels({ all, reload, rules, children }: ChannelsProps) {
     (id: string, isFailing: boolean) => setStates((old) => new Map(old).set(id, isFailing)),
     [],
   );
-  const unrouted = useRead(
-    `unrouted among ${all.map(({ id }) => id).join()}`,
-    (signal) => listUnrouted(all, signal),
-    { isCached: false },
+  const unrouted = useRead(`unrouted among ${all.map(({ id }) => id).join()}`, (signal) =>
+    listUnrouted(all, signal),
   ).data;
   const failing = all.filter(({ id }) => states.get(id) === true).map(displayName);
   return (

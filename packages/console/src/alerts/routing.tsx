@@ -16,14 +16,13 @@ import { isSame } from '../model/fields.ts';
 import { OnThePast } from '../what-if/on-the-past.tsx';
 import { showToast } from '../model/toast.ts';
 
-const useRouting = () =>
-  useRead('routing', (signal) => getVersioned('/v1/routing', signal), { isCached: false });
+const readRouting = (signal: AbortSignal) => getVersioned('/v1/routing', signal);
 
 const ORDER =
   'The first matching rule wins, and inherits what it leaves out. A monitor’s own recipients override the rules.';
 
 export function RoutingSummary({ mayWrite }: { readonly mayWrite: boolean }) {
-  const read = useRouting();
+  const read = useRead('routing summary', readRouting);
   const { data, reload } = read;
   const recipients = useRoutedRecipients();
   return (
@@ -63,7 +62,7 @@ export function RoutingSummary({ mayWrite }: { readonly mayWrite: boolean }) {
 }
 
 export function RoutingForm({ onClose }: { readonly onClose: () => void }) {
-  const read = useRouting();
+  const read = useRead('routing', readRouting, { isCached: false });
   const { data, reload } = read;
   return (
     <Section
