@@ -1,7 +1,7 @@
 /** Uptime reports of any monitor, group or client and any month: preview, PDF, email, link and SLA. */
 import { route } from '@trustmonitor/client';
 import type { ClientResource, MonitorResource } from '@trustmonitor/protocol';
-import { useRef } from 'react';
+import { useRef, useState } from 'react';
 import { get, getAll } from '../api/client.ts';
 import { useClients } from '../parts/use-clients.ts';
 import { useResource, useRead } from '../api/resource.ts';
@@ -109,6 +109,16 @@ function findReported(asked: Reported, members: readonly Member[], { clients }: 
   return isWhole && members.every((one) => one.client === owner.id) ? { client: owner.id } : asked;
 }
 
+/** Decided once for each choice: saving a group's SLA makes the group a client, and a new subject would empty the forms. */
+function useReported(asked: Reported, members: readonly Member[] | null, props: Props): Reported {
+  const key = JSON.stringify(asked);
+  const [decided, setDecided] = useState<{ key: string; which: Reported } | null>(null);
+  if (decided?.key === key) return decided.which;
+  const which = findReported(asked, members ?? [], props);
+  if (members !== null) setDecided({ key, which });
+  return which;
+}
+
 function findName(which: Reported, members: readonly Member[], { clients }: Props): string {
   if ('group' in which) return which.group;
   return 'client' in which
@@ -122,7 +132,7 @@ function useChoice(props: Props) {
   const asked = readAsked(query, props.first);
   const chosen = useChosen(asked);
   const members = (chosen.data ?? []).filter((one) => covers(asked, one));
-  const which = findReported(asked, members, props);
+  const which = useReported(asked, chosen.data && members, props);
   const client = props.clients.find(({ id }) => 'client' in which && id === which.client);
   const monthly = useMonthly(which, members.length > 0 || client?.removedAt === null);
   const spec = monthly.data?.sla?.spec;
